@@ -1,6 +1,10 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.ConnectionParametersSource;
+import io.epona.ra.config.PropertyValues;
+import io.epona.ra.inbound.MdbDestination;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.InvalidPropertyException;
@@ -9,20 +13,20 @@ import java.io.Serializable;
 import javax.naming.NamingException;
 
 /**
- * The activation properties of a message-driven bean. The server sets them, then calls {@link #validate}; after that, for
- * any thread.
+ * The activation properties of a message-driven bean. The server sets them, then calls {@link #validate}; thread-safe
+ * after that.
  */
 public final class EponaActivationSpec implements ActivationSpec, Serializable {
-    /** Messages at a time. */
+    /** The default number of concurrent deliveries. */
     public static final int DEFAULT_SESSIONS = 15;
-    /** None waits behind a message that a busy session works on, while another session is idle. */
+    /** The default prefetch. With 1, no message waits behind a busy session while another session is idle. */
     public static final int DEFAULT_BATCH = 1;
 
     private static final long serialVersionUID = 1L;
 
     private transient ResourceAdapter adapter;
     /** Kept from the activation: the recovery thread cannot see the application's JNDI names. */
-    private transient volatile AccountSource factory;
+    private transient volatile ConnectionParametersSource factory;
 
     private String destination;
     private String destinationLookup;
@@ -46,10 +50,10 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     private Boolean shareSubscriptions;
     private String subscriptionScope;
 
-    /** @throws InvalidPropertyException naming the property that is not allowed, or the two that contradict each other */
+    /** @throws InvalidPropertyException naming the invalid property, or the two that contradict each other */
     @Override
     public void validate() throws InvalidPropertyException {
-        ActivationCheck.check(this);
+        ActivationSpecValidator.check(this);
     }
 
     @Override
@@ -59,36 +63,36 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     @Override
     public void setResourceAdapter(ResourceAdapter newAdapter) throws ResourceException {
-        if (!(newAdapter instanceof AccountSource)) {
+        if (!(newAdapter instanceof ConnectionParametersSource)) {
             throw new ResourceException("resource adapter is not Epona's: class=" + newAdapter);
         }
         adapter = newAdapter;
     }
 
-    /** The bean gets each message of a topic once, however many sessions there are. */
+    /** An unshared subscription has one session, so that the bean receives each message once. */
     int sessionCount(boolean isTopic) {
         return isTopic && !isShared() ? 1 : maxSessions == null ? DEFAULT_SESSIONS : maxSessions;
     }
 
-    int batchLength() {
+    int prefetch() {
         return batch == null ? DEFAULT_BATCH : batch;
     }
 
-    /** The broker and the user that are said for this bean alone. */
-    Account account() {
-        Account said = new Account(url, userName, password);
-        return adapter == null ? said : said.without(((AccountSource) adapter).account());
+    /** The URI and credentials that are set on this bean itself. */
+    ConnectionParameters ownParameters() {
+        ConnectionParameters configured = new ConnectionParameters(url, userName, password);
+        return adapter == null ? configured : configured.withoutInherited(((ConnectionParametersSource) adapter).parameters());
     }
 
     /** Resolves {@code connectionFactoryLookup}, if it is set. */
     void lookUpFactory() throws NamingException, InvalidPropertyException {
-        if (ActivationCheck.isEmpty(connectionFactoryLookup)) {
+        if (PropertyValues.isEmpty(connectionFactoryLookup)) {
             return;
         }
-        Object found = BeanSource.lookUp("connection factory", connectionFactoryLookup);
+        Object found = MdbDestination.lookUp("connection factory", connectionFactoryLookup);
         if (found instanceof EponaConnectionFactory unmanaged) {
-            factory = () -> Account.of(unmanaged);
-        } else if (found instanceof AccountSource own) {
+            factory = () -> ConnectionParameters.of(unmanaged);
+        } else if (found instanceof ConnectionParametersSource own) {
             factory = own;
         } else {
             throw new InvalidPropertyException("not a connection factory of Epona: name one of Epona's adapter:"
@@ -97,29 +101,29 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         }
     }
 
-    /** The broker and the user whose messages the bean gets. */
-    Account accountWithin(AccountSource parent) throws NamingException, InvalidPropertyException {
+    /** The effective URI and credentials: the bean's, else its connection factory's, else the adapter's. */
+    ConnectionParameters effectiveParameters(ConnectionParametersSource parent) throws NamingException, InvalidPropertyException {
         if (factory == null) {
             lookUpFactory();
         }
-        Account own = factory == null ? account() : account().or(factory.account());
-        return own.or(parent.account()).orLocal();
+        ConnectionParameters own = factory == null ? ownParameters() : ownParameters().withDefaults(factory.parameters());
+        return own.withDefaults(parent.parameters()).withLocalDefault();
     }
 
     /** The client id of the bean's connection, or null. */
     String connectionClientId() {
-        return ActivationCheck.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
+        return PropertyValues.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
     }
 
     /** A client id is exclusive, so among servers it can only qualify the subscription's name, as it does in Artemis. */
     String subscriptionNameOr(String beanName) {
-        String name = ActivationCheck.isEmpty(subscriptionName) ? beanName : subscriptionName;
-        return isSharedAmongServers() && !ActivationCheck.isEmpty(clientId) ? clientId + "." + name : name;
+        String name = PropertyValues.isEmpty(subscriptionName) ? beanName : subscriptionName;
+        return isSharedAmongServers() && !PropertyValues.isEmpty(clientId) ? clientId + "." + name : name;
     }
 
     private boolean isSharedAmongServers() {
-        return Boolean.TRUE.equals(shareSubscriptions) && !ActivationCheck.isEmpty(subscriptionName)
-                || ActivationCheck.is(subscriptionScope, ActivationCheck.CLUSTER);
+        return Boolean.TRUE.equals(shareSubscriptions) && !PropertyValues.isEmpty(subscriptionName)
+                || PropertyValues.is(subscriptionScope, PropertyValues.CLUSTER);
     }
 
     boolean isShared() {
@@ -127,7 +131,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     boolean isDurable() {
-        return ActivationCheck.is(subscriptionDurability, ActivationCheck.DURABLE);
+        return PropertyValues.is(subscriptionDurability, PropertyValues.DURABLE);
     }
 
     /** Other providers' ways to share a subscription are ignored for a queue, as they are there. */
@@ -136,7 +140,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     boolean isTopic() {
-        return ActivationCheck.is(destinationType, ActivationCheck.TOPIC);
+        return PropertyValues.is(destinationType, PropertyValues.TOPIC);
     }
 
     /** The JNDI name of the queue or topic or, if none is bound there, its name at the broker. */
@@ -169,7 +173,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         destinationType = newDestinationType;
     }
 
-    /** The JNDI name of one of Epona's connection factories, whose broker and user the bean has, too. */
+    /** The JNDI name of an Epona connection factory, whose broker and user the bean uses. */
     public String getConnectionFactoryLookup() {
         return connectionFactoryLookup;
     }
@@ -179,7 +183,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         connectionFactoryLookup = newConnectionFactoryLookup;
     }
 
-    /** Which messages the bean gets; all if null. */
+    /** The message selector; null for all messages. */
     public String getMessageSelector() {
         return messageSelector;
     }
@@ -189,9 +193,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         messageSelector = newMessageSelector;
     }
 
-    /**
-     * {@code Auto-acknowledge}, the default, or {@code Dups-ok-acknowledge}; says something without a transaction only.
-     */
+    /** {@code Auto-acknowledge}, the default, or {@code Dups-ok-acknowledge}; ignored in a transaction. */
     public String getAcknowledgeMode() {
         return acknowledgeMode;
     }
@@ -261,7 +263,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         password = newPassword;
     }
 
-    /** How many messages the bean works on at a time; {@value #DEFAULT_SESSIONS} unless set. */
+    /** The maximum number of concurrent deliveries; {@value #DEFAULT_SESSIONS} unless set. */
     public Integer getMaxSessions() {
         return maxSessions;
     }
@@ -271,7 +273,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         maxSessions = newMaxSessions;
     }
 
-    /** How many messages each session has sent ahead; {@value #DEFAULT_BATCH} unless set here or in the URI. */
+    /** The prefetch of each session, in messages; {@value #DEFAULT_BATCH} unless set here or in the URI. */
     public Integer getBatch() {
         return batch;
     }
@@ -291,7 +293,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         sharedSubscription = newSharedSubscription;
     }
 
-    /** How often the broker delivers a message of this destination before it is given up; null for what it has. */
+    /** Delivery attempts before a message is dead-lettered; null keeps the destination's setting. */
     public Integer getMaxDeliveries() {
         return maxDeliveries;
     }
@@ -301,7 +303,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         maxDeliveries = newMaxDeliveries;
     }
 
-    /** How long a message of this destination waits before it comes again; null for what it has. */
+    /** The delay before a redelivery; null keeps the destination's setting. */
     public Long getRedeliveryDelayMs() {
         return redeliveryDelayMs;
     }
@@ -311,7 +313,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         redeliveryDelayMs = newRedeliveryDelayMs;
     }
 
-    /** Where a message of this destination goes when it is given up; null for what it has. */
+    /** The dead-letter queue; null keeps the destination's setting. */
     public String getDeadLetterQueue() {
         return deadLetterQueue;
     }
@@ -351,7 +353,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         shareSubscriptions = newShareSubscriptions;
     }
 
-    /** Open MQ's property: {@code ProcessCluster} shares a subscription named after the bean, {@code Instance} does not. */
+    /** Open MQ's property: {@code Cluster} shares a subscription named after the bean, {@code Instance} does not. */
     public String getSubscriptionScope() {
         return subscriptionScope;
     }

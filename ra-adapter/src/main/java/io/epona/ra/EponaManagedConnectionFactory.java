@@ -1,7 +1,11 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.PropertyValues;
 import io.epona.ra.outbound.EponaManagedConnection;
+import io.epona.ra.outbound.PooledConnectionName;
+import io.epona.ra.outbound.PooledConnectionMetaData;
 import io.epona.ra.outbound.UnpooledConnections;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
@@ -26,10 +30,10 @@ import javax.naming.NamingException;
 import javax.security.auth.Subject;
 
 /**
- * Makes the connections that a server pools, and the connection factory that applications look up. A property that is not
- * set is taken from the resource adapter.
+ * Creates the connections that a server pools, and the connection factory that applications look up. Unset properties
+ * default to those of the resource adapter.
  *
- * <p>The server sets the properties before anything else; after that, for any thread.
+ * <p>The server sets the properties first; thread-safe after that.
  */
 public final class EponaManagedConnectionFactory
         implements ManagedConnectionFactory, ValidatingManagedConnectionFactory, ResourceAdapterAssociation {
@@ -40,7 +44,7 @@ public final class EponaManagedConnectionFactory
     private String userName;
     private String password;
     private String clientId;
-    /** Whether the broker refuses the user that the server has for recovery. */
+    /** Whether the broker rejected the server's recovery credentials, so that the configured ones are tried first. */
     private transient volatile boolean isRecoveredAsConfigured;
 
     /** The connection URI, null for the resource adapter's. */
@@ -53,7 +57,7 @@ public final class EponaManagedConnectionFactory
         url = newUrl;
     }
 
-    /** The user of connections for which neither server nor application names one. */
+    /** The default user, if neither the server nor the application supplies one. */
     public String getUserName() {
         return userName;
     }
@@ -96,10 +100,10 @@ public final class EponaManagedConnectionFactory
         adapter = own;
     }
 
-    /** What is said here, else by the adapter, else by default. */
-    Account account() {
-        Account here = new Account(url, userName, password);
-        return (adapter == null ? here : here.or(adapter.account())).orLocal();
+    /** The effective URI and credentials: this factory's, else the adapter's, else the defaults. */
+    ConnectionParameters parameters() {
+        ConnectionParameters here = new ConnectionParameters(url, userName, password);
+        return (adapter == null ? here : here.withDefaults(adapter.parameters())).withLocalDefault();
     }
 
     EponaRuntime runtime() {
@@ -113,11 +117,11 @@ public final class EponaManagedConnectionFactory
 
     @Override
     public Object createConnectionFactory(ConnectionManager connectionManager) throws ResourceException {
-        checkAccount();
+        checkParameters();
         if (isInApplicationClient()) {
-            return accountOf(null, SignOn.NONE).localFactory(runtime());
+            return parametersOf(null, SignOn.NONE).localFactory(runtime());
         } else if (adapter != null) {
-            adapter.beanResources().addPool(account(), connectionManager);
+            adapter.beanResources().addPool(parameters(), connectionManager);
         }
         return new ServerConnectionFactory(this, connectionManager);
     }
@@ -134,13 +138,13 @@ public final class EponaManagedConnectionFactory
     /** For use outside a server: the rules of a server apply, but connections are neither pooled nor enlisted. */
     @Override
     public Object createConnectionFactory() throws ResourceException {
-        checkAccount();
+        checkParameters();
         return new ServerConnectionFactory(this, new UnpooledConnections());
     }
 
-    private void checkAccount() throws InvalidPropertyException {
+    private void checkParameters() throws InvalidPropertyException {
         try {
-            account().factory(runtime());
+            parameters().xaFactory(runtime());
         } catch (IllegalArgumentException | JMSRuntimeException e) {
             throw new InvalidPropertyException(e.getMessage(), e);
         }
@@ -149,27 +153,27 @@ public final class EponaManagedConnectionFactory
     @Override
     public ManagedConnection createManagedConnection(Subject subject, ConnectionRequestInfo request)
             throws ResourceException {
-        Account account = accountOf(subject, request);
-        Account configured = accountOf(null, request);
+        ConnectionParameters account = parametersOf(subject, request);
+        ConnectionParameters configured = parametersOf(null, request);
         if (request != null || account.equals(configured)) {
             return open(account);
         }
         try {
             return open(isRecoveredAsConfigured ? configured : account);
         } catch (SecurityException e) {
-            // Recovery: WildFly wants a user for it even where the broker has none.
+            // Recovery: WildFly requires credentials for it even if the broker has no users.
             ManagedConnection opened = open(isRecoveredAsConfigured ? account : configured);
             isRecoveredAsConfigured = !isRecoveredAsConfigured;
             return opened;
         }
     }
 
-    private ManagedConnection open(Account account) throws ResourceException {
+    private ManagedConnection open(ConnectionParameters account) throws ResourceException {
         try {
             return new EponaManagedConnection(
                     account,
-                    new Product(account.userName()),
-                    () -> account.named(PoolUser.name()).factory(runtime()).createXAContext());
+                    new PooledConnectionMetaData(account.userName()),
+                    () -> account.withConnectionName(PooledConnectionName.name()).xaFactory(runtime()).createXAContext());
         } catch (JMSSecurityRuntimeException e) {
             throw new SecurityException(e.getMessage(), e);
         } catch (JMSRuntimeException | IllegalArgumentException e) {
@@ -178,37 +182,37 @@ public final class EponaManagedConnectionFactory
     }
 
     /**
-     * What a connection is opened with. Only one can have the client id, and that is the application's, which always makes a
-     * request: with a connection for recovery the server does not, and keeps it as long as it likes.
+     * The settings for a new connection. A client id is exclusive, so only application connections get it; they always
+     * come with a request. A recovery connection has no request, and the server may keep it open indefinitely.
      */
-    private Account accountOf(Subject subject, ConnectionRequestInfo request) throws ResourceException {
-        Account account = signOn(subject, request);
+    private ConnectionParameters parametersOf(Subject subject, ConnectionRequestInfo request) throws ResourceException {
+        ConnectionParameters account = signOn(subject, request);
         if (request == null) {
             return account.withClientId(null);
         }
         String id = clientIdOf(request);
-        return ActivationCheck.isEmpty(id) ? account : account.withClientId(id);
+        return PropertyValues.isEmpty(id) ? account : account.withClientId(id);
     }
 
     String clientIdOf(ConnectionRequestInfo request) {
         return request instanceof SignOn signOn && signOn.clientId() != null ? signOn.clientId() : clientId;
     }
 
-    /** Container-managed sign-on gives a subject, the application a request; recovery may give neither. */
-    private Account signOn(Subject subject, ConnectionRequestInfo request) throws ResourceException {
+    /** Container-managed sign-on passes a subject, the application a request; recovery may pass neither. */
+    private ConnectionParameters signOn(Subject subject, ConnectionRequestInfo request) throws ResourceException {
         if (subject != null) {
             for (PasswordCredential credential : subject.getPrivateCredentials(PasswordCredential.class)) {
                 if (credential.getManagedConnectionFactory() == null
                         || equals(credential.getManagedConnectionFactory())) {
-                    return new Account(null, credential.getUserName(), new String(credential.getPassword()))
-                            .or(account());
+                    return new ConnectionParameters(null, credential.getUserName(), new String(credential.getPassword()))
+                            .withDefaults(parameters());
                 }
             }
         }
         if (request == null) {
-            return account();
+            return parameters();
         } else if (request instanceof SignOn signOn) {
-            return new Account(null, signOn.userName(), signOn.password()).or(account());
+            return new ConnectionParameters(null, signOn.userName(), signOn.password()).withDefaults(parameters());
         }
         throw new ResourceException("request is not Epona's: class=" + request.getClass());
     }
@@ -217,7 +221,7 @@ public final class EponaManagedConnectionFactory
     @SuppressWarnings("rawtypes")
     public ManagedConnection matchManagedConnections(Set candidates, Subject subject, ConnectionRequestInfo request)
             throws ResourceException {
-        Account account = accountOf(subject, request);
+        ConnectionParameters account = parametersOf(subject, request);
         for (Object candidate : candidates) {
             if (candidate instanceof EponaManagedConnection own && own.isFor(account)) {
                 return own;
@@ -226,7 +230,7 @@ public final class EponaManagedConnectionFactory
         return null;
     }
 
-    /** Those that have failed for good. An outage that the client still bridges is no failure. Does not block. */
+    /** Returns the permanently failed connections; one that is still reconnecting is valid. Does not block. */
     @Override
     @SuppressWarnings("rawtypes")
     public Set getInvalidConnections(Set candidates) {
@@ -241,7 +245,7 @@ public final class EponaManagedConnectionFactory
 
     @Override
     public void setLogWriter(PrintWriter writer) {
-        // What is worth a line is logged where the client logs.
+        // The adapter uses the client's logging.
     }
 
     @Override

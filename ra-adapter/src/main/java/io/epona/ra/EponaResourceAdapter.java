@@ -1,6 +1,14 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.config.ConnectionParametersSource;
+import io.epona.ra.inbound.EndpointActivation;
+import io.epona.ra.inbound.ActivationConfig;
+import io.epona.ra.inbound.MdbDeclaration;
+import io.epona.ra.inbound.DeliveryFailureLog;
+import io.epona.ra.recovery.MdbXaResourceFactory;
+import io.epona.ra.recovery.XaRecoveryConnections;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.resource.NotSupportedException;
@@ -23,31 +31,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The adapter as a whole: its properties are the defaults of all connections and beans. None has to be set for a broker
- * with default settings on the same machine.
+ * The resource adapter. Its properties are the defaults for all connections and beans; a local broker with default
+ * settings needs none.
  *
- * <p>The server sets the properties before it calls {@link #start}; after that, for any thread.
+ * <p>The server sets the properties before it calls {@link #start}; thread-safe after that.
  */
-public final class EponaResourceAdapter implements ResourceAdapter, AccountSource {
+public final class EponaResourceAdapter implements ResourceAdapter, ConnectionParametersSource {
     private static final Logger LOG = LoggerFactory.getLogger(EponaResourceAdapter.class);
 
     private String url;
     private String userName;
     private String password;
     private volatile TransactionSynchronizationRegistry transactions;
-    private final Map<Bean, Activation> beans = new ConcurrentHashMap<>();
+    private final Map<ActivationKey, EndpointActivation> beans = new ConcurrentHashMap<>();
     /**
-     * Ends what a server forgets: while a module is taken down, WildFly's recovery may open one more connection, which nobody
-     * closes.
+     * Closes connections that the server leaks: WildFly's recovery may open one during undeployment and never close it.
      */
     private final EponaRuntime runtime = new EponaRuntime();
 
-    private final BeanResources beanResources = new BeanResources();
-    private final Recovery recovery = new Recovery(runtime);
-    private final Faults recoveryFaults = new Faults("any");
+    private final MdbXaResourceFactory beanResources = new MdbXaResourceFactory();
+    private final XaRecoveryConnections recovery = new XaRecoveryConnections(runtime);
+    private final DeliveryFailureLog recoveryFaults = new DeliveryFailureLog("any");
 
-    /** By which the server names a bean. */
-    private record Bean(MessageEndpointFactory endpoints, ActivationSpec spec) {}
+    /** The pair by which the server identifies an activation. */
+    private record ActivationKey(MessageEndpointFactory endpoints, ActivationSpec spec) {}
 
     /** The connection URI, null for a broker with default settings on this machine. */
     public String getUrl() {
@@ -59,7 +66,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         url = newUrl;
     }
 
-    /** The user of connections for which nobody names one. */
+    /** The default user of all connections. */
     public String getUserName() {
         return userName;
     }
@@ -80,20 +87,20 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
     }
 
     @Override
-    public Account account() {
-        return new Account(url, userName, password);
+    public ConnectionParameters parameters() {
+        return new ConnectionParameters(url, userName, password);
     }
 
-    /** What all connections of the adapter share, and end with. */
+    /** The client runtime that all connections of the adapter share, and are closed with. */
     EponaRuntime runtime() {
         return runtime;
     }
 
-    BeanResources beanResources() {
+    MdbXaResourceFactory beanResources() {
         return beanResources;
     }
 
-    /** Null unless the adapter runs. */
+    /** Null unless the adapter is started. */
     TransactionSynchronizationRegistry transactions() {
         return transactions;
     }
@@ -105,14 +112,14 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
 
     @Override
     public void stop() {
-        beans.values().forEach(Activation::stop);
+        beans.values().forEach(EndpointActivation::stop);
         beans.clear();
         recovery.close();
         transactions = null;
         try {
             runtime.close();
         } catch (JMSException e) {
-            LOG.debug("a connection that the server has left open did not close well", e);
+            LOG.debug("a connection that the server left open did not close cleanly", e);
         }
     }
 
@@ -122,45 +129,46 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
         if (!(spec instanceof EponaActivationSpec own)) {
             throw new NotSupportedException("activation spec is not Epona's: class=" + spec);
         }
-        BeanDeclaration declared = BeanDeclaration.of(endpoints);
-        ActivationCheck.checkDeclared(declared, own);
+        MdbDeclaration declared = MdbDeclaration.of(endpoints);
+        ActivationSpecValidator.checkDeclared(declared, own);
         own.validate();
-        Activation bean = new Activation(this, endpoints, own, declared);
+        ActivationConfig config = new ActivationSpecConfig(own, this);
+        EndpointActivation bean = new EndpointActivation(runtime, beanResources, endpoints, config, declared);
         bean.resolve();
-        beans.put(new Bean(endpoints, own), bean);
+        beans.put(new ActivationKey(endpoints, own), bean);
         bean.start();
     }
 
-    /** Blocks until the bean has done with the messages that it works on. */
+    /** Blocks until the bean's deliveries in progress have completed. */
     @Override
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
-        Activation bean = beans.remove(new Bean(endpoints, spec));
+        EndpointActivation bean = beans.remove(new ActivationKey(endpoints, spec));
         if (bean != null) {
             bean.stop();
         }
     }
 
-    /** One for each broker and user that the beans have. A broker that is away has none until the server asks again. */
+    /** Returns one XA resource for each distinct broker and user. An unreachable broker is skipped in this pass. */
     @Override
     public XAResource[] getXAResources(ActivationSpec[] specs) throws ResourceException {
-        Set<Account> accounts = new LinkedHashSet<>();
+        Set<ConnectionParameters> accounts = new LinkedHashSet<>();
         for (ActivationSpec spec : specs) {
-            accounts.add(accountOf(spec).withClientId(null));
+            accounts.add(parametersOf(spec).withClientId(null));
         }
         List<XAResource> resources = new ArrayList<>();
-        for (Account account : accounts) {
+        for (ConnectionParameters account : accounts) {
             try {
                 resources.add(recovery.resource(account));
             } catch (JMSRuntimeException e) {
-                recoveryFaults.add("transactions in doubt have to wait", e);
+                recoveryFaults.report("recovery of in-doubt transactions is postponed", e);
             }
         }
         return resources.toArray(XAResource[]::new);
     }
 
-    private Account accountOf(ActivationSpec spec) throws ResourceException {
+    private ConnectionParameters parametersOf(ActivationSpec spec) throws ResourceException {
         try {
-            return ((EponaActivationSpec) spec).accountWithin(this);
+            return ((EponaActivationSpec) spec).effectiveParameters(this);
         } catch (NamingException | ClassCastException e) {
             throw new ResourceException("activation spec names no broker: cause=" + e.getMessage(), e);
         }
@@ -168,7 +176,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, AccountSourc
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof EponaResourceAdapter that && account().equals(that.account());
+        return other instanceof EponaResourceAdapter that && parameters().equals(that.parameters());
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.epona.ra;
 
+import io.epona.ra.config.ConnectionParameters;
 import jakarta.resource.spi.ConnectionRequestInfo;
 import java.io.Serializable;
 
-/** The user and client id that an application asks for, in a call or a definition. Null leaves a part to the server. */
+/** The credentials and client id that an application requests, in a call or a definition. Null means the default. */
 record SignOn(String userName, String password, String clientId) implements ConnectionRequestInfo, Serializable {
     static final SignOn NONE = new SignOn(null, null, null);
 
@@ -11,8 +12,8 @@ record SignOn(String userName, String password, String clientId) implements Conn
         return new SignOn(newUserName, newPassword, clientId);
     }
 
-    Account applyTo(Account configured) {
-        Account account = new Account(null, userName, password).or(configured);
+    ConnectionParameters applyTo(ConnectionParameters configured) {
+        ConnectionParameters account = new ConnectionParameters(null, userName, password).withDefaults(configured);
         return clientId == null ? account : account.withClientId(clientId);
     }
 

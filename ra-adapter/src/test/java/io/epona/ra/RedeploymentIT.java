@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What stays in a WildFly when application and adapter are deployed again and again, by its own administration. */
+/** Checks WildFly for leaks when application and adapter are redeployed repeatedly through its CLI. */
 class RedeploymentIT {
     private static final int ROUNDS = 50;
     private static final int ORDERS = 200;
     private static final Pattern RESULT = Pattern.compile("\"result\" => (\\d+)");
-    /** The server's recovery remembers the last adapter until it has looked again. */
+    /** The server's recovery retains the previous adapter until its next pass. */
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String NO_SCANS =
@@ -48,10 +48,10 @@ class RedeploymentIT {
     private final Path home = Path.of(System.getProperty("epona.wildfly"));
     private int port;
 
-    /** What server and broker have open. */
-    private record Use(int threads, int classes, int sockets) {
-        /** The server's pools still grow, and it loads classes of its own; those of one adapter are more. */
-        boolean isAsMuchAs(Use first) {
+    /** The resources that server and broker hold. */
+    private record ResourceUsage(int threads, int classes, int sockets) {
+        /** Allows for growing pools and the server's own classes; one leaked adapter would exceed the margin. */
+        boolean isWithinMarginOf(ResourceUsage first) {
             return threads <= first.threads + 10 && classes <= first.classes + 500 && sockets <= first.sockets;
         }
     }
@@ -74,12 +74,12 @@ class RedeploymentIT {
         return text;
     }
 
-    private Use count() throws Exception {
+    private ResourceUsage count() throws Exception {
         List<Integer> results = RESULT.matcher(administer(COUNT))
                 .results()
                 .map(result -> Integer.valueOf(result.group(1)))
                 .toList();
-        return new Use(results.get(0), results.get(1), sockets());
+        return new ResourceUsage(results.get(0), results.get(1), sockets());
     }
 
     private static int sockets() throws IOException {
@@ -107,7 +107,7 @@ class RedeploymentIT {
     }
 
     @Test
-    void shouldHaveAsMuchAfterFiftyDeploymentsAsAfterTheFirst() throws Exception {
+    void shouldLeakNothingInFiftyRedeployments() throws Exception {
         ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
         port = FreePortFinder.find();
         StringWriter output = new StringWriter();
@@ -119,18 +119,18 @@ class RedeploymentIT {
             shop.send();
             shop.receive(ORDERS);
             administer(List.of(NO_SCANS, ROUND));
-            Use first = count();
+            ResourceUsage first = count();
 
             administer(Collections.nCopies(ROUNDS - 1, ROUND));
 
             long startNs = System.nanoTime();
-            Use last = count();
-            while (!last.isAsMuchAs(first) && System.nanoTime() - startNs < TIMEOUT_NS) {
+            ResourceUsage last = count();
+            while (!last.isWithinMarginOf(first) && System.nanoTime() - startNs < TIMEOUT_NS) {
                 last = count();
             }
             String found = "first=" + first + " last=" + last;
             System.out.println(found);
-            assertTrue(last.isAsMuchAs(first), found);
+            assertTrue(last.isWithinMarginOf(first), found);
             shop.finish();
             assertTrue(shop.report(new PrintWriter(output)), output::toString);
         }

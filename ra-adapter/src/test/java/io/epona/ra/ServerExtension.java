@@ -2,10 +2,10 @@ package io.epona.ra;
 
 import org.jboss.arquillian.core.spi.LoadableExtension;
 
-/** Has Arquillian find a server that is configured as the guide says. */
+/** Registers the observer that gives Arquillian a server configured as in the guide. */
 public final class ServerExtension implements LoadableExtension {
     @Override
     public void register(ExtensionBuilder builder) {
-        builder.observer(ServerObserver.class);
+        builder.observer(ArquillianServerLifecycle.class);
     }
 }

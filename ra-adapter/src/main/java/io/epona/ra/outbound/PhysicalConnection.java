@@ -32,7 +32,7 @@ final class PhysicalConnection {
     private final PoolableXAContext context;
     private final XAResource resource;
     private final Set<Pin> pins = new HashSet<>();
-    private final Map<EponaDestination, Checked.Action> temporaries = new HashMap<>();
+    private final Map<EponaDestination, JmsExceptionTranslator.Action> temporaries = new HashMap<>();
     private State state = State.CHECKED_OUT;
 
     private volatile Consumer<JMSException> onFailure;
@@ -48,7 +48,7 @@ final class PhysicalConnection {
         DETACHED
     }
 
-    /** Keeps the connection open and out of other hands. Refers weakly to its owner, so that a leaked one can be found. */
+    /** Keeps the connection open and reserved. Refers weakly to its owner, so that leaks can be detected. */
     final class Pin extends WeakReference<Object> {
         private Pin(Object owner, ReferenceQueue<Object> leaks) {
             super(owner, leaks);
@@ -116,7 +116,7 @@ final class PhysicalConnection {
     }
 
     /** Registers a temporary destination for deletion before the next user gets the connection. */
-    synchronized void addTemporary(Destination destination, Checked.Action delete) {
+    synchronized void addTemporary(Destination destination, JmsExceptionTranslator.Action delete) {
         temporaries.keySet().removeIf(EponaDestination::isDeleted);
         temporaries.put((EponaDestination) destination, delete);
     }
@@ -153,7 +153,7 @@ final class PhysicalConnection {
         }
     }
 
-    /** Removes the connection from the pool for good. It is closed as soon as it has no pin. */
+    /** Removes the connection from the pool permanently. It is closed as soon as it has no pin. */
     synchronized void detach() {
         onFailure = cause -> {};
         enter(State.DETACHED);
@@ -168,13 +168,13 @@ final class PhysicalConnection {
         }
     }
 
-    /** Drops all that the last user has left. A connection that cannot be reset counts as failed, so the pool replaces it. */
+    /** Clears the last user's state. A connection that cannot be reset counts as failed, so the pool replaces it. */
     private void reset() {
         if (hasFailed()) {
             return;
         }
         try {
-            for (Map.Entry<EponaDestination, Checked.Action> temporary : temporaries.entrySet()) {
+            for (Map.Entry<EponaDestination, JmsExceptionTranslator.Action> temporary : temporaries.entrySet()) {
                 if (!temporary.getKey().isDeleted()) {
                     temporary.getValue().run();
                 }
