@@ -60,8 +60,9 @@ final class ActivationSpecValidator {
                         + SpellingSuggestion.closest(name, known.stream()));
             }
         }
-        List<String> ignored =
-                bean.properties().stream().filter(IgnoredVendorProperties::isIgnored).toList();
+        List<String> ignored = bean.properties().stream()
+                .filter(IgnoredVendorProperties::isIgnored)
+                .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(
                     "activation properties of another provider are ignored: bean={} properties={}",

@@ -81,7 +81,9 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     /** The URI and credentials that are set on this bean itself. */
     ConnectionParameters ownParameters() {
         ConnectionParameters configured = new ConnectionParameters(url, userName, password);
-        return adapter == null ? configured : configured.withoutInherited(((ConnectionParametersSource) adapter).parameters());
+        return adapter == null
+                ? configured
+                : configured.withoutInherited(((ConnectionParametersSource) adapter).parameters());
     }
 
     /** Resolves {@code connectionFactoryLookup}, if it is set. */
@@ -102,11 +104,13 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     /** The effective URI and credentials: the bean's, else its connection factory's, else the adapter's. */
-    ConnectionParameters effectiveParameters(ConnectionParametersSource parent) throws NamingException, InvalidPropertyException {
+    ConnectionParameters effectiveParameters(ConnectionParametersSource parent)
+            throws NamingException, InvalidPropertyException {
         if (factory == null) {
             lookUpFactory();
         }
-        ConnectionParameters own = factory == null ? ownParameters() : ownParameters().withDefaults(factory.parameters());
+        ConnectionParameters own =
+                factory == null ? ownParameters() : ownParameters().withDefaults(factory.parameters());
         return own.withDefaults(parent.parameters()).withLocalDefault();
     }
 

@@ -4,8 +4,8 @@ import io.epona.jms.EponaRuntime;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.PropertyValues;
 import io.epona.ra.outbound.EponaManagedConnection;
-import io.epona.ra.outbound.PooledConnectionName;
 import io.epona.ra.outbound.PooledConnectionMetaData;
+import io.epona.ra.outbound.PooledConnectionName;
 import io.epona.ra.outbound.UnpooledConnections;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
@@ -173,7 +173,9 @@ public final class EponaManagedConnectionFactory
             return new EponaManagedConnection(
                     account,
                     new PooledConnectionMetaData(account.userName()),
-                    () -> account.withConnectionName(PooledConnectionName.name()).xaFactory(runtime()).createXAContext());
+                    () -> account.withConnectionName(PooledConnectionName.name())
+                            .xaFactory(runtime())
+                            .createXAContext());
         } catch (JMSSecurityRuntimeException e) {
             throw new SecurityException(e.getMessage(), e);
         } catch (JMSRuntimeException | IllegalArgumentException e) {
@@ -204,7 +206,8 @@ public final class EponaManagedConnectionFactory
             for (PasswordCredential credential : subject.getPrivateCredentials(PasswordCredential.class)) {
                 if (credential.getManagedConnectionFactory() == null
                         || equals(credential.getManagedConnectionFactory())) {
-                    return new ConnectionParameters(null, credential.getUserName(), new String(credential.getPassword()))
+                    return new ConnectionParameters(
+                                    null, credential.getUserName(), new String(credential.getPassword()))
                             .withDefaults(parameters());
                 }
             }

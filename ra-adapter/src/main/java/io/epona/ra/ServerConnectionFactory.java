@@ -169,7 +169,8 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return connection(defaults.withUser(userName, password), SessionDomain.ANY).asContext(sessionMode);
+        return connection(defaults.withUser(userName, password), SessionDomain.ANY)
+                .asContext(sessionMode);
     }
 
     @Override
@@ -179,7 +180,8 @@ public final class ServerConnectionFactory
 
     @Override
     public XAJMSContext createXAContext(String userName, String password) {
-        return connection(defaults.withUser(userName, password), SessionDomain.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+        return connection(defaults.withUser(userName, password), SessionDomain.ANY)
+                .asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override

@@ -27,7 +27,8 @@ final class AnswerFigures {
         Path figures = RequestReplyServer.RESOURCES.resolve("figures");
         String descriptor = Files.readString(figures.resolve("ejb-jar.xml")).replace("SESSIONS", sessions);
         String instances = Files.readString(figures.resolve("instances.cli"));
-        try (RequestReplyServer server = new RequestReplyServer(Path.of(arguments[0]).toAbsolutePath(), provider)) {
+        try (RequestReplyServer server =
+                new RequestReplyServer(Path.of(arguments[0]).toAbsolutePath(), provider)) {
             server.start(
                     ApplicationServerDemoSettings.wildFly(EponaCli.class),
                     descriptor,

@@ -55,7 +55,8 @@ class BeanActivationTest {
         public void close() {}
     };
     private final EponaActivationSpec spec = new EponaActivationSpec();
-    private final FakeEndpointFactory bean = new FakeEndpointFactory(null, 100, message -> received.add(message.getBody(String.class)));
+    private final FakeEndpointFactory bean =
+            new FakeEndpointFactory(null, 100, message -> received.add(message.getBody(String.class)));
     private EponaBroker broker;
     private FakeApplicationServer server;
 

@@ -80,6 +80,8 @@ class DefinitionsTest {
     void shouldCombineTheConfiguredUrlWithTheDefinedUser() {
         Object defined = Definitions.connectionFactory(configured, Map.of("user", "bob", "password", "b"));
 
-        assertEquals(new ConnectionParameters(configured.getUrl(), "bob", "b"), ConnectionParameters.of((EponaConnectionFactory) defined));
+        assertEquals(
+                new ConnectionParameters(configured.getUrl(), "bob", "b"),
+                ConnectionParameters.of((EponaConnectionFactory) defined));
     }
 }

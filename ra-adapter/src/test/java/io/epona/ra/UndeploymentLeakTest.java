@@ -32,7 +32,8 @@ class UndeploymentLeakTest {
         EponaActivationSpec spec = new EponaActivationSpec();
         spec.setDestination("in");
         try (FakeApplicationServer server = FakeApplicationServer.start(uri)) {
-            FakeEndpointFactory bean = new FakeEndpointFactory(server.transactions(), 5, message -> received.add(message.getBody(String.class)));
+            FakeEndpointFactory bean = new FakeEndpointFactory(
+                    server.transactions(), 5, message -> received.add(message.getBody(String.class)));
             server.adapter().endpointActivation(bean, spec);
             try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
                 context.createProducer().send(context.createQueue("in"), "1");

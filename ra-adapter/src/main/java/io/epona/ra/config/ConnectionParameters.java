@@ -23,7 +23,8 @@ public record ConnectionParameters(String url, String userName, String password)
     private static final Pattern CLIENT_ID = Pattern.compile(
             "[?&]" + UriText.CLIENT_ID.key() + "=[^&]*$|(?<=[?&])" + UriText.CLIENT_ID.key() + "=[^&]*&");
 
-    private static final ConnectionParameters LOCAL = new ConnectionParameters(new EponaXAConnectionFactory().uri(), null, null);
+    private static final ConnectionParameters LOCAL =
+            new ConnectionParameters(new EponaXAConnectionFactory().uri(), null, null);
 
     public static ConnectionParameters of(EponaConnectionFactory factory) {
         return new ConnectionParameters(factory.getUrl(), factory.getUserName(), factory.getPassword());
@@ -40,7 +41,8 @@ public record ConnectionParameters(String url, String userName, String password)
 
     /** Clears values that equal the given ones: Open Liberty copies the adapter's properties to each bean. */
     public ConnectionParameters withoutInherited(ConnectionParameters inherited) {
-        boolean isSameUser = Objects.equals(userName, inherited.userName) && Objects.equals(password, inherited.password);
+        boolean isSameUser =
+                Objects.equals(userName, inherited.userName) && Objects.equals(password, inherited.password);
         return new ConnectionParameters(
                 Objects.equals(url, inherited.url) ? null : url,
                 isSameUser ? null : userName,
@@ -64,7 +66,8 @@ public record ConnectionParameters(String url, String userName, String password)
 
     /** Replaces the client id in the URI; null removes it. */
     public ConnectionParameters withClientId(String clientId) {
-        ConnectionParameters anonymous = new ConnectionParameters(CLIENT_ID.matcher(url).replaceAll(""), userName, password);
+        ConnectionParameters anonymous =
+                new ConnectionParameters(CLIENT_ID.matcher(url).replaceAll(""), userName, password);
         return clientId == null
                 ? anonymous
                 : anonymous.with(UriText.CLIENT_ID.key(), URLEncoder.encode(clientId, StandardCharsets.UTF_8));

@@ -26,7 +26,8 @@ import javax.naming.NamingException;
  * @param destination the queue or topic
  * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's destination
  */
-public record MdbDestination(ActivationConfig spec, String subscription, EponaDestination destination, boolean isUnbound) {
+public record MdbDestination(
+        ActivationConfig spec, String subscription, EponaDestination destination, boolean isUnbound) {
     /**
      * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only during
      * endpoint activation.

@@ -38,7 +38,8 @@ public final class ConnectionHandle implements XAQueueConnection, XATopicConnect
     private boolean isClosed;
 
     /** @param clientId the connection factory's client id, or null */
-    public ConnectionHandle(PooledConnectionSource source, ConnectionRequestInfo request, SessionDomain kind, String clientId) {
+    public ConnectionHandle(
+            PooledConnectionSource source, ConnectionRequestInfo request, SessionDomain kind, String clientId) {
         this.source = source;
         this.request = request;
         this.kind = kind;

@@ -48,7 +48,8 @@ final class ContextHandle {
         return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, (proxy, method, arguments) -> {
             String name = method.getName();
             if (FORBIDDEN.contains(name)) {
-                throw JmsExceptionTranslator.forbiddenUnchecked(method.getDeclaringClass().getSimpleName() + "." + name);
+                throw JmsExceptionTranslator.forbiddenUnchecked(
+                        method.getDeclaringClass().getSimpleName() + "." + name);
             }
             try {
                 return switch (name) {

@@ -80,7 +80,8 @@ final class ManagedConnectionXaResource implements XAResource {
             try {
                 pinned.start(active, TMJOIN);
             } catch (XAException e) {
-                throw JmsExceptionTranslator.withCause("session could not join the transaction: cause=" + e.getMessage(), null, e);
+                throw JmsExceptionTranslator.withCause(
+                        "session could not join the transaction: cause=" + e.getMessage(), null, e);
             }
         }
     }

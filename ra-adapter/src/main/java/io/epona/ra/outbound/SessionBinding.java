@@ -32,7 +32,8 @@ final class SessionBinding {
     private boolean isStarted;
     private volatile boolean isClosed;
 
-    SessionBinding(PooledConnectionSource source, ConnectionRequestInfo request, JmsExceptionTranslator.Action closeSession) {
+    SessionBinding(
+            PooledConnectionSource source, ConnectionRequestInfo request, JmsExceptionTranslator.Action closeSession) {
         this.source = source;
         this.request = request;
         this.closeSession = closeSession;

@@ -236,7 +236,8 @@ final class SessionHandle implements XAQueueSession, XATopicSession, QueueSessio
         return producer(topic);
     }
 
-    private ConsumerHandle consumer(Destination destination, boolean isNoLocal, JmsExceptionTranslator.Call<JMSConsumer> open)
+    private ConsumerHandle consumer(
+            Destination destination, boolean isNoLocal, JmsExceptionTranslator.Call<JMSConsumer> open)
             throws JMSException {
         ConsumerHandle consumer = new ConsumerHandle(this, JmsExceptionTranslator.get(open), destination, isNoLocal);
         opened(consumer);
