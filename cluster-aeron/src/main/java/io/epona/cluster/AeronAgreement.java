@@ -81,7 +81,7 @@ public final class AeronAgreement implements Agreement {
         Module aeron = Cluster.class.getModule();
         if (!base.isExported("jdk.internal.misc", aeron) || !base.isOpen("java.util.zip", aeron)) {
             throw new IllegalStateException(
-                    "a node of a cluster needs flags of the JVM, which the command epona gives: "
+                    "a cluster node needs these JVM flags, which the epona launcher sets: "
                             + String.join(" ", JVM_FLAGS));
         }
     }

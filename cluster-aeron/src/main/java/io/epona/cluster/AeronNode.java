@@ -78,7 +78,7 @@ final class AeronNode implements AutoCloseable {
             launched.join();
         } catch (CompletionException e) {
             close();
-            throw new IOException("agreement cannot start: " + e.getCause().getMessage(), e.getCause());
+            throw new IOException("consensus module cannot start: " + e.getCause().getMessage(), e.getCause());
         }
     }
 
@@ -200,7 +200,7 @@ final class AeronNode implements AutoCloseable {
         loop.wake();
     }
 
-    /** Has all nodes take a snapshot, if this one is the leader and none is in progress. */
+    /** Makes all nodes take a snapshot, if this one is the leader and none is in progress. */
     void takeSnapshot() {
         tasks.submit(
                 () -> ClusterControl.ToggleState.SNAPSHOT.toggle(agents.module().controlToggleCounter()));

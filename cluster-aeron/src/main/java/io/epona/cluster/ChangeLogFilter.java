@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Logs a repeatedly observed condition only when it changes. Thread-safe. */
 final class ChangeLogFilter {
-    /** States that take turns are not told more often. */
+    /** Alternating conditions are logged at most this often. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private String told = "";
@@ -21,7 +21,7 @@ final class ChangeLogFilter {
         return true;
     }
 
-    /** It is over, so that the next one is told at once, be it the same. */
+    /** Ends the condition, so that the next one is logged at once, even if it is the same. */
     synchronized void end() {
         told = "";
     }

@@ -131,7 +131,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
 
     void stepDown() {
         if (status().filter(current -> current.role() == Role.LEADER).isPresent()) {
-            // The response to whoever has asked should leave first.
+            // Lets the response to the step-down request leave first.
             CompletableFuture.delayedExecutor(PAUSE_NS, TimeUnit.NANOSECONDS).execute(() -> {
                 isStepDownDue = true;
                 restart();

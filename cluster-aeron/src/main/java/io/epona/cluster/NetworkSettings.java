@@ -15,7 +15,7 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
     /** No encryption, and whatever suits the network. */
     public static final NetworkSettings DEFAULT = new NetworkSettings(0, "", null, true);
 
-    /** What each of Aeron's sockets asks of the system, in bytes. */
+    /** The buffer size that each of Aeron's sockets requests, in bytes. */
     public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
 
     private static final int MIN_MTU = 512;

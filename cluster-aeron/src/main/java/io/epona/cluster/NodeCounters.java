@@ -3,7 +3,7 @@ package io.epona.cluster;
 import io.epona.broker.replica.ClusterView;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a node counts over all its runs, for {@link ClusterView.Counters}. Thread-safe. */
+/** A node's counters across restarts of Aeron, for {@link ClusterView.Counters}. Thread-safe. */
 final class NodeCounters {
     final AtomicLong elections = new AtomicLong();
     final AtomicLong resyncs = new AtomicLong();

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.util.stream.Stream;
 
 /**
- * All that a node tells the others of itself. For a node of an earlier release it is put together from three responses.
+ * The status that a node reports to its peers. For a node of an earlier release it is assembled from three responses.
  *
  * @param clusterId 0 if it has none yet
- * @param log null if it does not know its Raft log, or does not tell
+ * @param log null if its Raft log is unknown or not reported
  * @param alarm see {@link ClusterView.Member#alarm}
  */
 record NodeReport(
@@ -27,10 +27,10 @@ record NodeReport(
     static final int MARK = 0x52455054;
 
     /**
-     * What a caller wants to know besides.
+     * The additional values that a caller requests.
      *
-     * @param term that of its last committed batch
-     * @param wantsDiskUsage which takes a listing of directories
+     * @param term the term of the caller's last committed batch
+     * @param wantsDiskUsage whether to compute the disk usage, which lists directories
      */
     record Query(long term, boolean wantsDiskUsage) {
         static final Query NONE = new Query(Long.MAX_VALUE, false);

@@ -35,7 +35,7 @@ final class PeerConnection implements AutoCloseable {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    /** Told the length of each piece that was copied; may throw to stop the copy. */
+    /** Receives the length of each copied chunk; may throw to stop the copy. */
     @FunctionalInterface
     interface CopyProgress {
         void onCopied(int length) throws IOException;

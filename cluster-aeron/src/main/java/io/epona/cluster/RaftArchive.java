@@ -98,7 +98,7 @@ final class RaftArchive {
                     RaftLogFiles.segmentLength(settings.directory(), log));
             if (newStart > start) {
                 archive.purgeSegments(log, newStart);
-                LOGGER.info("common log dropped: start={} end={} snapshot={}", start, newStart, snapshot);
+                LOGGER.info("Raft log purged: start={} end={} snapshot={}", start, newStart, snapshot);
                 start = newStart;
             }
             for (RecordingLog.Entry entry : terms().entries()) {

@@ -51,7 +51,7 @@ final class ReplicaScrub implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** What it has found. Any thread. */
+    /** The damage found, if any. Any thread. */
     Optional<ResyncException> damage() {
         return Optional.ofNullable(damage);
     }

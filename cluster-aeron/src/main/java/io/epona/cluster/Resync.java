@@ -255,7 +255,7 @@ final class Resync {
             acceptance.accept(verify(end));
             counters.resyncs.incrementAndGet();
             long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
-            LOGGER.info("node has the files of another: from={} logPosition={} tookMs={}", source.node(), end, tookMs);
+            LOGGER.info("resync complete: from={} logPosition={} tookMs={}", source.node(), end, tookMs);
             return true;
         } catch (IOException e) {
             logObstacle(source, e);

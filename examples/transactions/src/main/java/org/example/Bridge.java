@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Has a transaction manager move an order between two embedded brokers. Argument: {@code atomikos} or {@code narayana}. */
+/** Moves an order between two embedded brokers in an XA transaction. Argument: {@code atomikos} or {@code narayana}. */
 public final class Bridge {
     private Bridge() {}
 

@@ -68,7 +68,7 @@ public final class NarayanaSample {
             try {
                 manager.commit();
             } catch (RollbackException e) {
-                System.err.println("nothing was moved, the message comes again: " + e);
+                System.err.println("rolled back, the message will be redelivered: " + e);
             }
         }
     }

@@ -39,10 +39,10 @@ public final class NodeDirectory {
     /** Exists once a draft is verified. Names the directory that keeps the old files, or is empty. */
     private static final String COMPLETE = "complete";
 
-    /** Has the node's number, once it was admitted. */
+    /** Contains the node's number, once it was admitted. */
     private static final String OWNER = "node";
 
-    /** Has the {@link ResyncReason}; earlier releases leave it empty. */
+    /** Contains the {@link ResyncReason}; earlier releases leave it empty. */
     private static final String RESYNC = "left-behind";
 
     private final int node;

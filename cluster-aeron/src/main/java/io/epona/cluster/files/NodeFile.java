@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that one node gives to another.
+ * A file that a resync copies between nodes.
  *
  * @param name with its directory, the same on all nodes
- * @param length of what is given
+ * @param length the number of bytes to copy
  */
 public record NodeFile(String name, long length, Source source) {
     /** Opens it. */

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 public final class SnapshotPolicy {
     private static final int SNAPSHOTS_PER_LOG = 4;
 
-    /** So many times the usual length are kept for a member that is resyncing or catching up. */
+    /** The factor by which the retained log may grow for a member that is resyncing or catching up. */
     private static final int CATCH_UP_FACTOR = 4;
 
     private final long logLength;

@@ -65,7 +65,7 @@ public final class DriverSockets implements PortManager, AutoCloseable {
         this.memberAt = memberAt;
     }
 
-    /** Has a driver use these sockets. */
+    /** Makes a driver use these sockets. */
     public MediaDriver.Context install(MediaDriver.Context driver) {
         return driver.sendChannelEndpointSupplier(Outbound::new)
                 .receiveChannelEndpointSupplier(Inbound::new)

@@ -11,7 +11,7 @@ interface KillableBroker extends AutoCloseable {
     /** Where clients connect to. */
     String uri();
 
-    /** What was started, in lines for people. */
+    /** Describes the started processes, a line each. */
     List<String> describe();
 
     /** How often it should be killed. */

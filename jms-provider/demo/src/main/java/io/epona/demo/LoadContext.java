@@ -27,7 +27,7 @@ record LoadContext(
         int bodyLength,
         long intervalNs,
         int batch) {
-    /** One transaction in so many is rolled back on purpose, so that the ledger sees what becomes of it. */
+    /** One transaction in this many is rolled back on purpose, so that the ledger checks rollbacks too. */
     static final int ROLLBACK_INTERVAL = 50;
 
     private static final String STREAM = "stream";

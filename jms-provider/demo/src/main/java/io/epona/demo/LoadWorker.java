@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /** A thread that runs one producer or consumer until it is stopped, and keeps its failure. */
 final class LoadWorker {
-    /** What a worker does: opens its connection, then asks before each step whether it may go on, and closes it. */
+    /** A worker's job: opens its connection, checks before each step whether to continue, and closes the connection. */
     interface Job {
         void run(BooleanSupplier isRunning) throws JMSException;
     }

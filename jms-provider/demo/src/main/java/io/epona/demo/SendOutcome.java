@@ -1,6 +1,6 @@
 package io.epona.demo;
 
-/** What a producer learned about a message it sent. */
+/** The outcome of a send, as far as its producer knows. */
 enum SendOutcome {
     /** No response, or an inconclusive one: the message may arrive once, or not at all. */
     UNKNOWN,

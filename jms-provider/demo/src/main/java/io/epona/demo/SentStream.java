@@ -3,8 +3,8 @@ package io.epona.demo;
 import java.util.Arrays;
 
 /**
- * What one producer sent to one destination, numbered from 0. Confined to the producer's thread; others look only after
- * that thread has ended.
+ * The messages of one producer to one destination, numbered from 0. Confined to the producer's thread; others read it
+ * only after that thread has ended.
  */
 final class SentStream {
     private static final SendOutcome[] OUTCOMES = SendOutcome.values();

@@ -1,6 +1,6 @@
 package io.epona.demo;
 
-/** What one subscription got of one stream, while a ledger is checked. */
+/** Counts one subscription's deliveries of one stream during a ledger check. */
 final class StreamTally {
     private static final byte RETURNED = 1;
     private static final byte MAY_BE_CONSUMED = 2;
@@ -15,12 +15,12 @@ final class StreamTally {
     private int log;
     /** The latest sequence that the consumer whose log is being read was given, -1 if none. */
     private int latest;
-    /** The lowest sequence that the batch being read gives back. */
+    /** The lowest sequence that the current batch requeues. */
     private int lowestReturned;
 
     /**
-     * @param isShared whether the subscription has several consumers, so that what one gives back may come to another
-     *     behind its successors
+     * @param isShared whether the subscription has several consumers, so that a message that one requeues may reach
+     *     another after its successors
      */
     StreamTally(SentStream stream, boolean isShared) {
         this.stream = stream;
@@ -44,14 +44,14 @@ final class StreamTally {
     }
 
     /**
-     * Whether the consumer whose log is being read has consumed it before. What another consumed may have been given back by
-     * this one earlier: their logs do not tell which came first.
+     * Whether the consumer whose log is being read has consumed it before. If another consumed it, this one may have
+     * requeued it earlier: their logs do not show which came first.
      */
     boolean isConsumedHere(int sequence) {
         return consumers[sequence] == log;
     }
 
-    /** Whether it was consumed, or an acknowledgement without an answer may have consumed it. */
+    /** Whether it was consumed, or may have been by an acknowledgement whose response was lost. */
     boolean mayBeConsumed(int sequence) {
         return consumedCounts[sequence] > 0 || (flags[sequence] & MAY_BE_CONSUMED) != 0;
     }
@@ -69,7 +69,7 @@ final class StreamTally {
         lowestReturned = Integer.MAX_VALUE;
     }
 
-    /** Whether a later message came before this one. One that was consumed before is doubled, not reordered. */
+    /** Whether a later message arrived before this one. One that was consumed before is a duplicate, not reordered. */
     boolean isOutOfOrder(int sequence) {
         boolean mayComeLate = isShared && (flags[sequence] & RETURNED) != 0;
         return sequence < latest && consumedCounts[sequence] == 0 && !mayComeLate;

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param members in the order of their numbers
  */
 public record ClusterView(int node, long clusterId, List<Member> members, Counters counters) {
-    /** What a member is doing. */
+    /** A member's role. */
     public enum Role {
         LEADER,
         /** Replicates the leader's log. */

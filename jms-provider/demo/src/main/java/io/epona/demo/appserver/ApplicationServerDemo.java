@@ -33,9 +33,9 @@ public final class ApplicationServerDemo implements Closeable {
     }
 
     /**
-     * Runs the showcase and prints what happens.
+     * Runs the demo and prints its progress.
      *
-     * @return whether there is one row and one answer for each order, and nothing in doubt
+     * @return whether each order has one row and one reply, and nothing is in doubt
      * @throws IOException if broker or server cannot be started
      */
     public boolean run() throws IOException, InterruptedException {

@@ -122,7 +122,7 @@ public final class OrderProcessingScenario implements Closeable {
         }
     }
 
-    /** Takes answers until there are so many orders with one, or none has come for a minute. */
+    /** Receives replies until this many orders have one, or none has arrived for a minute. */
     public void receive(int count) {
         receive(count, ANSWER_LIMIT_MS);
     }
@@ -140,7 +140,7 @@ public final class OrderProcessingScenario implements Closeable {
         }
     }
 
-    /** How many orders have an answer that was taken. */
+    /** The number of orders whose reply was received. */
     public int answered() {
         return answers.size();
     }
@@ -208,8 +208,8 @@ public final class OrderProcessingScenario implements Closeable {
                 out,
                 "rows",
                 rows.count(),
-                rows.count() - rows.orders() + " doubled, " + (orders - rows.orders()) + " lost");
-        line(out, "answers", answerCount, answerCount - answered + " doubled, " + (orders - answered) + " lost");
+                rows.count() - rows.orders() + " duplicated, " + (orders - rows.orders()) + " lost");
+        line(out, "answers", answerCount, answerCount - answered + " duplicated, " + (orders - answered) + " lost");
         line(
                 out,
                 "in doubt",
@@ -223,7 +223,7 @@ public final class OrderProcessingScenario implements Closeable {
         if (!isClean) {
             server.process().warnings().forEach(out::println);
         }
-        out.println(isClean ? "Nothing was lost or duplicated." : "Something was lost, doubled or left in doubt.");
+        out.println(isClean ? "Nothing was lost or duplicated." : "Something was lost, duplicated or left in doubt.");
         out.flush();
         return isClean;
     }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * @param file where it is
  */
 record OrdersDatabase(Path driver, Path file) {
-    /** Whoever opens it first serves the others, on the loopback interface alone. */
+    /** The first process to open the database serves the others, on loopback only. */
     static final String LOOPBACK = "-Dh2.bindAddress=127.0.0.1";
 
     private static final String USER = "sa";

@@ -75,7 +75,7 @@ final class FaultRound {
             rig.traffic.expectKeptAt(broker.uri());
         }
         FaultLogClock.print("round passed: confirmed=" + confirmedCount + " purges="
-                + cluster.countLogged("common log dropped") + " resyncs="
-                + cluster.countLogged("has the files of another"));
+                + cluster.countLogged("Raft log purged") + " resyncs="
+                + cluster.countLogged("resync complete"));
     }
 }
