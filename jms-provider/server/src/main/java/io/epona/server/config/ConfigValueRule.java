@@ -43,7 +43,7 @@ record ConfigValueRule(String allowed, String unit, Predicate<String> accepts, U
 
     /** Accepts a list of property names, which may be empty. */
     static ConfigValueRule names() {
-        return new ConfigValueRule("names with commas between them, or nothing", "", Tracking::areNames);
+        return new ConfigValueRule("comma-separated names, or nothing", "", Tracking::areNames);
     }
 
     static ConfigValueRule flag() {
