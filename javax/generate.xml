@@ -44,8 +44,8 @@
         <to-javax todir="${javax.sources}">
             <fileset dir="${epona.root}/ra-adapter/src/main" includes="java/**,resources/**,rar/**" />
         </to-javax>
-        <!-- A Jakarta WildFly cannot parse this optional element's javax credential type, and would fail before ServerCheck can say
-             why. -->
+        <!-- A Jakarta WildFly cannot parse this optional element's javax credential type, and would fail before
+             JakartaWildFlyRejector can say why. -->
         <replaceregexp file="${javax.sources}/rar/META-INF/ra.xml" encoding="UTF-8" flags="s" match="\s*&lt;authentication-mechanism&gt;.*&lt;/authentication-mechanism&gt;" replace="" />
     </target>
 </project>

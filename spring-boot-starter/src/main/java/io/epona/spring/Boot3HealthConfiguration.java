@@ -15,9 +15,9 @@ import org.springframework.context.annotation.Configuration;
 final class Boot3HealthConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = {"jmsHealthIndicator", "jmsHealthContributor"})
-    HealthIndicator jmsHealthIndicator(ConnectionMonitor monitor) {
+    HealthIndicator jmsHealthIndicator(SpringBrokerHealthMonitor monitor) {
         return () -> {
-            ConnectionMonitor.State state = monitor.state();
+            SpringBrokerHealthMonitor.State state = monitor.state();
             return (state.isConnected() ? Health.up() : Health.down())
                     .withDetails(state.details())
                     .build();

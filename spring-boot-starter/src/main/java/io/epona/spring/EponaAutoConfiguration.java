@@ -36,9 +36,9 @@ import org.springframework.util.StringUtils;
 @ConditionalOnMissingBean(ConnectionFactory.class)
 @EnableConfigurationProperties(EponaProperties.class)
 @Import({
-    EmbeddedBrokerConfiguration.class,
-    XaConfiguration.class,
-    ConnectionFactoryConfiguration.class,
+    SpringEmbeddedBrokerConfiguration.class,
+    SpringXaConfiguration.class,
+    SpringConnectionFactoryConfiguration.class,
     Boot3HealthConfiguration.class,
     Boot4HealthConfiguration.class
 })
@@ -51,7 +51,7 @@ public final class EponaAutoConfiguration {
     EponaAutoConfiguration(ApplicationContext context) {
         ClassLoader loader = context.getClassLoader();
         if (!ClassUtils.isPresent(BOOT_3_JMS, loader) && !ClassUtils.isPresent(BOOT_4_JMS, loader)) {
-            throw new SetupException(
+            throw new SpringConfigurationException(
                     "Spring Boot 4 has its JMS support in a separate module; without it @JmsListener is ignored",
                     "Add the dependency org.springframework.boot:spring-boot-starter-jms.");
         }
@@ -59,21 +59,21 @@ public final class EponaAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    BrokerEndpoint eponaEndpoint(EponaProperties properties, ObjectProvider<SslBundles> bundles) {
+    SpringBrokerConnectionSettings eponaEndpoint(EponaProperties properties, ObjectProvider<SslBundles> bundles) {
         String url = StringUtils.hasText(properties.url()) ? properties.url().strip() : EponaUri.DEFAULT;
-        BrokerEndpoint endpoint = new BrokerEndpoint(url, properties.user(), properties.password());
+        SpringBrokerConnectionSettings endpoint = new SpringBrokerConnectionSettings(url, properties.user(), properties.password());
         if (StringUtils.hasText(properties.ssl().bundle())) {
             followBundle(bundles.getObject(), properties.ssl().bundle(), endpoint);
         }
         return endpoint;
     }
 
-    private static void followBundle(SslBundles bundles, String name, BrokerEndpoint endpoint) {
+    private static void followBundle(SslBundles bundles, String name, SpringBrokerConnectionSettings endpoint) {
         SslBundle bundle;
         try {
             bundle = bundles.getBundle(name);
         } catch (NoSuchSslBundleException e) {
-            throw new SetupException(
+            throw new SpringConfigurationException(
                     "SSL bundle is not defined: bundle=" + name,
                     "Define it under spring.ssl.bundle, or correct epona.ssl.bundle.",
                     e);
@@ -88,15 +88,15 @@ public final class EponaAutoConfiguration {
     /** Eager, so that a wrong password fails startup once, instead of each listener every few seconds. */
     @Bean
     @Lazy(false)
-    ConnectionMonitor eponaConnectionMonitor(BrokerEndpoint endpoint, EponaProperties properties) {
-        ConnectionMonitor monitor = new ConnectionMonitor(endpoint);
+    SpringBrokerHealthMonitor eponaConnectionMonitor(SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
+        SpringBrokerHealthMonitor monitor = new SpringBrokerHealthMonitor(endpoint);
         monitor.checkAtStartup(properties.failFast());
         return monitor;
     }
 
     @Bean
     @Lazy(false)
-    ShutdownWatchdog eponaShutdownWatchdog(ApplicationContext context, BrokerEndpoint endpoint) {
-        return new ShutdownWatchdog(context, endpoint);
+    SpringShutdownWatchdog eponaShutdownWatchdog(ApplicationContext context, SpringBrokerConnectionSettings endpoint) {
+        return new SpringShutdownWatchdog(context, endpoint);
     }
 }

@@ -28,7 +28,7 @@ import org.jboss.staxmapper.XMLElementWriter;
 import org.jboss.staxmapper.XMLExtendedStreamReader;
 import org.jboss.staxmapper.XMLExtendedStreamWriter;
 
-/** The subsystem {@code epona}. It has no attributes, and only adds the {@code DefinitionProcessor}. */
+/** The subsystem {@code epona}. It has no attributes, and only adds the {@code WildFlyJmsDefinitionProcessor}. */
 public final class EponaExtension implements Extension {
     private static final String NAME = "epona";
     private static final String NAMESPACE = "urn:io.epona:wildfly:1.0";
@@ -61,7 +61,7 @@ public final class EponaExtension implements Extension {
                     new AbstractDeploymentChainStep() {
                         @Override
                         protected void execute(DeploymentProcessorTarget target) {
-                            target.addDeploymentProcessor(NAME, Phase.POST_MODULE, PRIORITY, new DefinitionProcessor());
+                            target.addDeploymentProcessor(NAME, Phase.POST_MODULE, PRIORITY, new WildFlyJmsDefinitionProcessor());
                         }
                     },
                     OperationContext.Stage.RUNTIME);

@@ -17,16 +17,16 @@ import org.springframework.context.event.ContextClosedEvent;
  * waits for listeners before it closes any connection, and a listener in a commit or an XA call would wait for the broker until
  * {@code requestTimeoutMs}.
  */
-final class ShutdownWatchdog implements ApplicationListener<ContextClosedEvent>, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ShutdownWatchdog.class);
+final class SpringShutdownWatchdog implements ApplicationListener<ContextClosedEvent>, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SpringShutdownWatchdog.class);
     private static final long PROBE_INTERVAL_MS = 500;
 
     private final ApplicationContext context;
-    private final BrokerEndpoint endpoint;
+    private final SpringBrokerConnectionSettings endpoint;
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile boolean wasReached;
 
-    ShutdownWatchdog(ApplicationContext context, BrokerEndpoint endpoint) {
+    SpringShutdownWatchdog(ApplicationContext context, SpringBrokerConnectionSettings endpoint) {
         this.context = context;
         this.endpoint = endpoint;
     }

@@ -15,7 +15,7 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 
 /** The factory of an application without JTA: caching by default, plain, or pooled. */
 @Configuration(proxyBeanMethods = false)
-final class ConnectionFactoryConfiguration {
+final class SpringConnectionFactoryConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingBean(ConnectionFactory.class)
     @ConditionalOnBooleanProperty(name = "epona.pool.enabled", havingValue = false, matchIfMissing = true)
@@ -23,7 +23,7 @@ final class ConnectionFactoryConfiguration {
         /** Binds {@code spring.jms.cache} itself, because {@code JmsProperties} moved in Boot 4. */
         @Bean("jmsConnectionFactory")
         @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", matchIfMissing = true)
-        CachingConnectionFactory cachingJmsConnectionFactory(BrokerEndpoint endpoint, Environment environment) {
+        CachingConnectionFactory cachingJmsConnectionFactory(SpringBrokerConnectionSettings endpoint, Environment environment) {
             Binder binder = Binder.get(environment);
             CachingConnectionFactory factory = new CachingConnectionFactory(endpoint.factory());
             factory.setCacheConsumers(
@@ -35,7 +35,7 @@ final class ConnectionFactoryConfiguration {
 
         @Bean("jmsConnectionFactory")
         @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", havingValue = false)
-        EponaConnectionFactory plainJmsConnectionFactory(BrokerEndpoint endpoint) {
+        EponaConnectionFactory plainJmsConnectionFactory(SpringBrokerConnectionSettings endpoint) {
             return endpoint.factory();
         }
     }
@@ -46,7 +46,7 @@ final class ConnectionFactoryConfiguration {
     @ConditionalOnBooleanProperty("epona.pool.enabled")
     static final class Pooled {
         @Bean(destroyMethod = "stop")
-        JmsPoolConnectionFactory jmsConnectionFactory(BrokerEndpoint endpoint, EponaProperties properties) {
+        JmsPoolConnectionFactory jmsConnectionFactory(SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
             EponaProperties.Pool settings = properties.pool();
             JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
             pool.setConnectionFactory(endpoint.factory());
@@ -71,7 +71,7 @@ final class ConnectionFactoryConfiguration {
     static final class PoolMissing {
         @Bean
         ConnectionFactory jmsConnectionFactory() {
-            throw new SetupException(
+            throw new SpringConfigurationException(
                     "epona.pool.enabled is true, but the pool is not on the class path",
                     "Add the dependency org.messaginghub:pooled-jms.");
         }

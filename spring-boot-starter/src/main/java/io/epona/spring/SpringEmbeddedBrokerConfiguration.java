@@ -22,9 +22,9 @@ import org.springframework.util.StringUtils;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(EponaBroker.class)
 @ConditionalOnProperty(name = "epona.embedded.enabled", matchIfMissing = true)
-@Conditional(EmbeddedBrokerConfiguration.NoUrl.class)
-final class EmbeddedBrokerConfiguration {
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedBrokerConfiguration.class);
+@Conditional(SpringEmbeddedBrokerConfiguration.NoUrl.class)
+final class SpringEmbeddedBrokerConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(SpringEmbeddedBrokerConfiguration.class);
 
     @Bean
     @ConditionalOnMissingBean
@@ -49,7 +49,7 @@ final class EmbeddedBrokerConfiguration {
             LOG.info("embedded broker started: url={}", broker.uri());
             return broker;
         } catch (BrokerStartException e) {
-            throw new SetupException(
+            throw new SpringConfigurationException(
                     "cannot start the embedded broker: " + e.getMessage(),
                     "Check epona.embedded.data-directory and epona.embedded.port, or set epona.url to use a running broker.",
                     e);
@@ -58,10 +58,10 @@ final class EmbeddedBrokerConfiguration {
 
     /** A broker without users rejects credentials, and tests often inherit those of the real broker. */
     @Bean
-    BrokerEndpoint eponaEmbeddedEndpoint(EponaBroker broker, EponaProperties properties) {
+    SpringBrokerConnectionSettings eponaEmbeddedEndpoint(EponaBroker broker, EponaProperties properties) {
         return broker.users().isConfigured()
-                ? new BrokerEndpoint(broker.uri(), properties.user(), properties.password())
-                : new BrokerEndpoint(broker.uri(), null, null);
+                ? new SpringBrokerConnectionSettings(broker.uri(), properties.user(), properties.password())
+                : new SpringBrokerConnectionSettings(broker.uri(), null, null);
     }
 
     /** An empty URL counts as none, so that a test can override the application's. */

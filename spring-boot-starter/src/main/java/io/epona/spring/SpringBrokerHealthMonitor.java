@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * Holds an idle connection, for the startup check and the health indicator. The application's own connections cannot serve: pools
  * wrap them, and hand them out while they reconnect. Thread-safe.
  */
-final class ConnectionMonitor implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionMonitor.class);
+final class SpringBrokerHealthMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SpringBrokerHealthMonitor.class);
     private static final Set<String> WRONG_PEER =
             Set.of(ErrorCode.NOT_EPONA.label(), ErrorCode.UNSUPPORTED_VERSION.label());
 
@@ -34,7 +34,7 @@ final class ConnectionMonitor implements AutoCloseable {
     /** @param details for the health endpoint */
     record State(boolean isConnected, Map<String, String> details) {}
 
-    ConnectionMonitor(BrokerEndpoint endpoint) {
+    SpringBrokerHealthMonitor(SpringBrokerConnectionSettings endpoint) {
         factory = endpoint.monitorFactory();
         address = endpoint.address();
     }
@@ -42,7 +42,7 @@ final class ConnectionMonitor implements AutoCloseable {
     /**
      * Connects for the first time. An unreachable broker may just be starting, so by default that is only logged.
      *
-     * @throws SetupException if retrying cannot help, or if no broker can be reached and {@code isFailFast} is set
+     * @throws SpringConfigurationException if retrying cannot help, or if no broker can be reached and {@code isFailFast} is set
      */
     void checkAtStartup(boolean isFailFast) {
         connecting.lock();
@@ -51,11 +51,11 @@ final class ConnectionMonitor implements AutoCloseable {
         } catch (JMSException e) {
             String problem = "cannot connect to " + address + ": " + e.getMessage();
             if (ErrorCode.TLS_FAILED.label().equals(e.getErrorCode())) {
-                throw new SetupException(problem, "Check epona.url and epona.ssl.bundle.", e);
+                throw new SpringConfigurationException(problem, "Check epona.url and epona.ssl.bundle.", e);
             } else if (e instanceof JMSSecurityException) {
-                throw new SetupException(problem, "Check epona.user and epona.password.", e);
+                throw new SpringConfigurationException(problem, "Check epona.user and epona.password.", e);
             } else if (isFailFast || WRONG_PEER.contains(e.getErrorCode())) {
-                throw new SetupException(problem, "Check epona.url, and that the broker is running.", e);
+                throw new SpringConfigurationException(problem, "Check epona.url, and that the broker is running.", e);
             }
             LOG.warn("{}. Check epona.url. The application starts anyway, since epona.fail-fast is false", problem);
         } finally {

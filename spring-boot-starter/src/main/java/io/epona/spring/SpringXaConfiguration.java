@@ -13,13 +13,13 @@ import org.springframework.context.annotation.Primary;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(XAConnectionFactoryWrapper.class)
 @ConditionalOnBean(XAConnectionFactoryWrapper.class)
-final class XaConfiguration {
+final class SpringXaConfiguration {
     @Primary
     @Bean({"jmsConnectionFactory", "xaJmsConnectionFactory"})
     ConnectionFactory jmsConnectionFactory(
-            XAConnectionFactoryWrapper wrapper, BrokerEndpoint endpoint, EponaProperties properties) throws Exception {
+            XAConnectionFactoryWrapper wrapper, SpringBrokerConnectionSettings endpoint, EponaProperties properties) throws Exception {
         if (properties.pool().enabled()) {
-            throw new SetupException(
+            throw new SpringConfigurationException(
                     "epona.pool does not apply to XA connections, which the transaction manager pools",
                     "Remove epona.pool.enabled and configure that pool, for example narayana.messaginghub.enabled=true.");
         }
@@ -27,7 +27,7 @@ final class XaConfiguration {
     }
 
     @Bean
-    EponaConnectionFactory nonXaJmsConnectionFactory(BrokerEndpoint endpoint) {
+    EponaConnectionFactory nonXaJmsConnectionFactory(SpringBrokerConnectionSettings endpoint) {
         return endpoint.factory();
     }
 }

@@ -16,13 +16,13 @@ import org.jboss.msc.service.ServiceBuilder;
  * restarts with it. The adapter is a deployment, whose classes a module can reach only by reflection.
  */
 @SuppressWarnings("deprecation") // The server's InjectionSource is declared with the deprecated Injector.
-final class DefinitionSource extends InjectionSource {
+final class WildFlyJmsDefinitionSource extends InjectionSource {
     private static final String FACTORY = "java:/jms/epona";
 
     private final String method;
     private final Map<String, Object> elements;
 
-    DefinitionSource(String method, Map<String, Object> elements) {
+    WildFlyJmsDefinitionSource(String method, Map<String, Object> elements) {
         this.method = method;
         this.elements = elements;
     }
@@ -70,7 +70,7 @@ final class DefinitionSource extends InjectionSource {
     /** The server accepts a repeated definition of a name only if it is equal. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof DefinitionSource that && elements.equals(that.elements);
+        return other instanceof WildFlyJmsDefinitionSource that && elements.equals(that.elements);
     }
 
     @Override

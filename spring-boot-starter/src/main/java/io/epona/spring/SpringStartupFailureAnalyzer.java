@@ -9,11 +9,11 @@ import org.springframework.core.annotation.Order;
 
 /** Precedes Boot's analyzers, which would log the value of an unknown key such as {@code epona.pasword}. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
-final class SetupFailureAnalyzer implements FailureAnalyzer {
+final class SpringStartupFailureAnalyzer implements FailureAnalyzer {
     @Override
     public FailureAnalysis analyze(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SetupException setup) {
+            if (cause instanceof SpringConfigurationException setup) {
                 return new FailureAnalysis(setup.problem(), setup.remedy(), setup);
             } else if (cause instanceof UnboundConfigurationPropertiesException unbound) {
                 return analyzeUnknownKeys(unbound);

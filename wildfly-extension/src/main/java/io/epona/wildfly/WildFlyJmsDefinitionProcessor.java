@@ -21,7 +21,7 @@ import org.jboss.as.server.deployment.DeploymentUnit;
 import org.jboss.as.server.deployment.DeploymentUnitProcessor;
 
 /** Replaces the JNDI bindings that WildFly has collected from a module's JMS definitions with bindings to Epona. */
-final class DefinitionProcessor implements DeploymentUnitProcessor {
+final class WildFlyJmsDefinitionProcessor implements DeploymentUnitProcessor {
     /** By the server's class of a definition, the method of {@code io.epona.ra.Definitions} that creates its object. */
     private static final Map<String, String> METHODS = Map.of(
             "JMSDestinationDefinitionInjectionSource", "destination",
@@ -53,7 +53,7 @@ final class DefinitionProcessor implements DeploymentUnitProcessor {
     private static void shareWithApplication(EEModuleDescription client, EEModuleDescription application) {
         for (EEModuleClassDescription type : client.getClassDescriptions()) {
             List<BindingConfiguration> shared = type.getBindingConfigurations().stream()
-                    .filter(binding -> binding.getSource() instanceof DefinitionSource)
+                    .filter(binding -> binding.getSource() instanceof WildFlyJmsDefinitionSource)
                     .filter(binding -> !binding.getName().matches("java:(comp|module)/.*"))
                     .toList();
             type.getBindingConfigurations().removeAll(shared);
@@ -85,7 +85,7 @@ final class DefinitionProcessor implements DeploymentUnitProcessor {
         }
         Map<String, Object> elements = elementsOf(binding.getSource());
         return ADAPTER_NAMES.contains(elements.getOrDefault("resourceAdapter", ""))
-                ? new BindingConfiguration(binding.getName(), new DefinitionSource(method, elements))
+                ? new BindingConfiguration(binding.getName(), new WildFlyJmsDefinitionSource(method, elements))
                 : binding;
     }
 

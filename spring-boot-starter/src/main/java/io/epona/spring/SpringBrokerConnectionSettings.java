@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /** URL, credentials and TLS material of the broker, from which all connection factories are created. Thread-safe. */
-final class BrokerEndpoint {
+final class SpringBrokerConnectionSettings {
     private static final Pattern PREFETCH = Pattern.compile("[?&]prefetchMessages=");
 
     private final EponaRuntime runtime = new EponaRuntime();
@@ -24,14 +24,14 @@ final class BrokerEndpoint {
     private final List<Consumer<SSLContext>> sslContextSetters = new ArrayList<>();
     private SSLContext sslContext;
 
-    /** @throws SetupException if the URL or the user name is malformed */
-    BrokerEndpoint(String url, String user, String password) {
+    /** @throws SpringConfigurationException if the URL or the user name is malformed */
+    SpringBrokerConnectionSettings(String url, String user, String password) {
         try {
             new EponaConnectionFactory(url, user, password);
         } catch (IllegalArgumentException e) {
-            throw new SetupException(e.getMessage(), "Correct epona.url.", e);
+            throw new SpringConfigurationException(e.getMessage(), "Correct epona.url.", e);
         } catch (JMSSecurityRuntimeException e) {
-            throw new SetupException(e.getMessage(), "Correct epona.user.", e);
+            throw new SpringConfigurationException(e.getMessage(), "Correct epona.user.", e);
         }
         // A listener container adds a consumer only after one has received a message. With the client's default of
         // 1000, the first
@@ -64,13 +64,13 @@ final class BrokerEndpoint {
     /**
      * Applies to the connections that any of the factories creates from now on.
      *
-     * @throws SetupException if the URL does not use TLS, or names TLS files
+     * @throws SpringConfigurationException if the URL does not use TLS, or names TLS files
      */
     synchronized void useSslContext(SSLContext context) {
         try {
             EponaUri.parse(url).withSslContext(context);
         } catch (IllegalArgumentException e) {
-            throw new SetupException(e.getMessage(), "Correct epona.url, or remove epona.ssl.bundle.", e);
+            throw new SpringConfigurationException(e.getMessage(), "Correct epona.url, or remove epona.ssl.bundle.", e);
         }
         sslContext = context;
         sslContextSetters.forEach(setter -> setter.accept(context));
