@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
-     EffectsFormat allows its version. -->
+     EffectsSchemaVersions allows its version. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="8" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">

@@ -27,7 +27,7 @@ import org.agrona.MutableDirectBuffer;
  * <p>There are no addresses here: {@link #addressOffset()} and {@link #wrap(long, int)} throw. Agrona's own buffers
  * ask for the address of a source, so copy to one with {@link #getBytes(int, MutableDirectBuffer, int, int)} of this one.
  */
-public final class NioBuffer implements DerivedBufferAccessors, AsciiNumbers, AsciiText, Utf8Text {
+public final class NioBuffer implements ByteOrderBufferAccessors, AsciiNumberCodec, AsciiStringCodec, Utf8StringCodec {
     /** The longest array that every JVM can allocate. */
     static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
 

@@ -5,13 +5,13 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
-import io.epona.broker.replica.ResyncException;
-import io.epona.broker.replica.ResyncFile;
-import io.epona.broker.store.EffectsFormat;
-import io.epona.cluster.NodeState.Phase;
-import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.files.PinnedFiles;
-import io.epona.cluster.net.DatagramProtection;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.cluster.NodeStateForJoin.Phase;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.net.ClusterDatagramCipher;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft consensus by Aeron Cluster. An {@link JoinCoordinator} decides when this node may start, a {@link ClusterMembershipRunner} runs Aeron until
+ * Raft consensus by Aeron Cluster. An {@link ClusterJoinCoordinator} decides when this node may start, a {@link ClusterMembershipRunner} runs Aeron until
  * the node stops or must resync, and a {@link PeerHealthMonitor} compares the node with the others meanwhile.
  */
 public final class AeronAgreement implements Agreement {
@@ -37,9 +37,9 @@ public final class AeronAgreement implements Agreement {
 
     private final ClusterSettings settings;
     private final Supplier<Map<String, Integer>> commonSettings;
-    private final NodeNetwork network;
-    private final PeerPoller peers;
-    private final NodeCounters counters = new NodeCounters();
+    private final ClusterSocketFactory network;
+    private final PeerStatusPoller peers;
+    private final ClusterNodeCounters counters = new ClusterNodeCounters();
     private final Self self = new Self();
 
     /** Held while the node's files are being checked or replaced. */
@@ -48,9 +48,9 @@ public final class AeronAgreement implements Agreement {
     // Null before the first admission
     private Closeable lock;
     private PeerRequestServer port;
-    private volatile NodeContext context;
+    private volatile ClusterNodeContext context;
     private volatile PeerHealthMonitor watch;
-    private volatile JoinCoordinator admission;
+    private volatile ClusterJoinCoordinator admission;
 
     /** Null until the node joins, and during a resync. */
     private volatile ClusterMembershipRunner membership;
@@ -72,8 +72,8 @@ public final class AeronAgreement implements Agreement {
         requireJvmFlags();
         this.settings = settings;
         this.commonSettings = commonSettings;
-        network = new NodeNetwork(settings);
-        peers = new PeerPoller(settings, network);
+        network = new ClusterSocketFactory(settings);
+        peers = new PeerStatusPoller(settings, network);
     }
 
     static void requireJvmFlags() {
@@ -96,19 +96,19 @@ public final class AeronAgreement implements Agreement {
             } else {
                 closeMembership();
                 context.directory().open();
-                admission = new JoinCoordinator(context, () -> isClosed);
+                admission = new ClusterJoinCoordinator(context, () -> isClosed);
             }
             admission.run();
         }
     }
 
     private void open(Path journal) throws IOException {
-        lock = NodeDirectory.lock(settings.directory());
-        NodeDirectory directory = new NodeDirectory(settings.node(), settings.directory(), journal);
+        lock = NodeDataDirectories.lock(settings.directory());
+        NodeDataDirectories directory = new NodeDataDirectories(settings.node(), settings.directory(), journal);
         directory.open();
-        NodeContext opened = new NodeContext(
+        ClusterNodeContext opened = new ClusterNodeContext(
                 settings, directory, network, peers, new AeronErrorLogger(self::scrub, System::nanoTime), counters);
-        admission = new JoinCoordinator(opened, () -> isClosed);
+        admission = new ClusterJoinCoordinator(opened, () -> isClosed);
         watch = new PeerHealthMonitor(opened, self, commonSettings);
         context = opened;
         port = PeerRequestServer.open(settings.own(), network, self);
@@ -141,7 +141,7 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
-    public boolean resync(ResyncException cause) {
+    public boolean resync(NodeResyncRequiredException cause) {
         if (isClosed || context == null || !context.directory().isMember()) {
             return false;
         }
@@ -162,14 +162,14 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public Optional<ClusterView> view() {
-        NodeReport own = context == null ? null : self.report(NodeReport.Query.NONE);
+        NodeStatusReport own = context == null ? null : self.report(NodeStatusReport.Query.NONE);
         Role role = own == null ? Role.STARTING : own.role();
         List<ClusterView.Member> members = new ArrayList<>(peers.members());
         members.add(
                 settings.node(),
-                PeerPoller.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
+                PeerStatusPoller.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
         long dropped =
-                network.protection().map(DatagramProtection::droppedCount).orElse(0L);
+                network.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
         return Optional.of(
                 new ClusterView(settings.node(), own == null ? 0 : own.clusterId(), members, counters.read(dropped)));
     }
@@ -182,22 +182,22 @@ public final class AeronAgreement implements Agreement {
         }
 
         @Override
-        public NodeReport report(NodeReport.Query query) {
+        public NodeStatusReport report(NodeStatusReport.Query query) {
             Optional<ClusterMembershipRunner> joined = membership();
             Optional<RaftStatus> raft = joined.flatMap(ClusterMembershipRunner::status);
             int active = joined.map(current -> current.member().activeEffectsVersion())
                     .orElse(NodeFormatVersions.NOT_OPEN);
-            return new NodeReport(
+            return new NodeStatusReport(
                     raft.map(this::state)
                             .orElseGet(() -> admission.state(joined.filter(ClusterMembershipRunner::hasHistory)
                                     .isPresent())),
                     watch.health(),
-                    new NodeFormatVersions(EffectsFormat.SUPPORTED, active),
+                    new NodeFormatVersions(EffectsSchemaVersions.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
                     context.directory().clusterId(),
                     raft.map(RaftStatus::log).orElseGet(() -> admission.isResyncing() ? admission.log() : null),
                     watch.alarm(),
-                    new NodeReport.Details(
+                    new NodeStatusReport.Details(
                             raft.map(status -> status.endOf(query.term())).orElse(Long.MAX_VALUE),
                             query.wantsDiskUsage() ? context.directory().diskUsage() : 0));
         }
@@ -210,21 +210,21 @@ public final class AeronAgreement implements Agreement {
         }
 
         /** A node of a new cluster stays ready for the last one to start until a leader is elected. */
-        private NodeState state(RaftStatus raft) {
+        private NodeStateForJoin state(RaftStatus raft) {
             Phase phase =
                     raft.role() == Role.LEADER ? Phase.LEADS : raft.log().lastTerm() < 0 ? Phase.READY : Phase.FOLLOWS;
-            return new NodeState(
+            return new NodeStateForJoin(
                     settings.node(),
                     settings.describe(),
                     phase,
-                    phase == Phase.READY ? admission.state(false).journalId() : ResyncFile.NO_JOURNAL,
+                    phase == Phase.READY ? admission.state(false).journalId() : ResyncJournalFile.NO_JOURNAL,
                     raft.term(),
                     raft.commitPosition(),
                     raft.log().start());
         }
 
         @Override
-        public PinnedFiles pin() throws IOException {
+        public ResyncPinnedFiles pin() throws IOException {
             ClusterMembershipRunner current = membership;
             return current == null ? admission.pinOrigin() : current.pin();
         }

@@ -2,12 +2,12 @@ package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.JournalHead;
+import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.Place;
-import io.epona.broker.replica.ResyncException;
-import io.epona.cluster.files.PinnedFiles;
-import io.epona.cluster.log.RaftLogFiles;
-import io.epona.cluster.log.SnapshotPolicy;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftSnapshotPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,19 +31,19 @@ final class ClusterMembershipRunner implements AutoCloseable {
     /** How long a node that has stepped down waits for the others to elect one of them. */
     private static final long STEP_DOWN_LIMIT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final NodeContext context;
+    private final ClusterNodeContext context;
     private final Agreement.Member member;
     private final Runnable onElected;
-    private final ReplicaScrub scrub;
+    private final ReplicaCorruptionScanner scrub;
     private final Thread thread = new Thread(this::run, "epona-agreement");
-    private final ChangeLogFilter obstacle = new ChangeLogFilter();
-    private SnapshotPolicy upkeep;
-    private long leadingTerm = AeronNode.NOT_LEADER;
+    private final ChangedConditionLogger obstacle = new ChangedConditionLogger();
+    private RaftSnapshotPolicy upkeep;
+    private long leadingTerm = AeronNodeLifecycle.NOT_LEADER;
     private long syncedLogPosition;
     private boolean hasStarted;
 
     /** Null while Aeron is not running. */
-    private volatile AeronNode node;
+    private volatile AeronNodeLifecycle node;
 
     private volatile long logPosition;
     private volatile boolean isRestartDue;
@@ -54,13 +54,13 @@ final class ClusterMembershipRunner implements AutoCloseable {
     private volatile IOException failure;
 
     /** @param logPosition how far the journal reaches, which its recovery has synced */
-    ClusterMembershipRunner(NodeContext context, Agreement.Member member, long logPosition, Runnable onElected) {
+    ClusterMembershipRunner(ClusterNodeContext context, Agreement.Member member, long logPosition, Runnable onElected) {
         this.context = context;
         this.member = member;
         this.logPosition = logPosition;
         this.onElected = onElected;
         syncedLogPosition = logPosition;
-        scrub = new ReplicaScrub(context, this::status, member.scrubRate());
+        scrub = new ReplicaCorruptionScanner(context, this::status, member.scrubRate());
     }
 
     void start() {
@@ -71,7 +71,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
         return member;
     }
 
-    ReplicaScrub scrub() {
+    ReplicaCorruptionScanner scrub() {
         return scrub;
     }
 
@@ -86,36 +86,36 @@ final class ClusterMembershipRunner implements AutoCloseable {
 
     /** Empty while Aeron is not running. */
     Optional<RaftStatus> status() {
-        AeronNode current = node;
+        AeronNodeLifecycle current = node;
         return current == null || current.hasEnded() ? Optional.empty() : Optional.of(current.status());
     }
 
     /** Whether committed batches wait for the journal, so that the log stands still for a local reason. */
     boolean isApplying() {
-        AeronNode current = node;
+        AeronNodeLifecycle current = node;
         return current != null && !current.events().isEmpty();
     }
 
     /** Where the Raft thread is, for the log. */
     List<StackTraceElement> raftStack() {
-        AeronNode current = node;
+        AeronNodeLifecycle current = node;
         return current == null ? List.of() : current.stack();
     }
 
     void propose(Place place, byte[] batch) {
-        AeronNode current = node;
+        AeronNodeLifecycle current = node;
         if (current != null) {
             current.propose(place, batch);
         }
     }
 
     /** The journal first, so that the Raft log reaches at least as far. */
-    PinnedFiles pin() throws IOException {
-        AeronNode current = node;
+    ResyncPinnedFiles pin() throws IOException {
+        AeronNodeLifecycle current = node;
         if (current == null) {
             throw new IOException("node does not take part in the cluster");
         }
-        PinnedFiles journal = PinnedFiles.of(member.pinJournal());
+        ResyncPinnedFiles journal = ResyncPinnedFiles.of(member.pinJournal());
         try {
             return current.pin().and(journal);
         } catch (IOException e) {
@@ -149,7 +149,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
         return isSuspended;
     }
 
-    void resync(ResyncException cause) {
+    void resync(NodeResyncRequiredException cause) {
         context.directory().requireResync(cause);
         LockSupport.unpark(thread);
     }
@@ -175,7 +175,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
                 runAeron();
             }
             fault = failure;
-        } catch (ResyncException e) {
+        } catch (NodeResyncRequiredException e) {
             context.directory().requireResync(e);
         } catch (Throwable e) {
             fault = e;
@@ -194,7 +194,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
             LockSupport.parkNanos(RESTART_PAUSE_NS);
             return;
         }
-        AeronNode current = node;
+        AeronNodeLifecycle current = node;
         try {
             while (!isStopping() && !isRestartDue && !isSuspended && !current.hasEnded()) {
                 step(current);
@@ -218,11 +218,11 @@ final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private boolean startAeron() throws IOException {
-        JournalHead head = member.head();
-        ReplicaChecks.requireCommitted(head, context.peers().poll(ReplicaChecks.query(head)));
+        LastCommittedJournalBatch head = member.head();
+        ReplicaConsistencyChecker.requireCommitted(head, context.peers().poll(ReplicaConsistencyChecker.query(head)));
         try {
-            RaftLogFiles.Recovered log =
-                    new RaftLogFiles(context.settings().directory()).recover(head.batchId(), logPosition);
+            RaftLogStartupRepair.Recovered log =
+                    new RaftLogStartupRepair(context.settings().directory()).recover(head.batchId(), logPosition);
             if (!hasStarted
                     && log.mtu() != 0
                     && context.settings().network().mtu() != 0
@@ -232,9 +232,9 @@ final class ClusterMembershipRunner implements AutoCloseable {
                         log.mtu(),
                         context.settings().mtu());
             }
-            upkeep = new SnapshotPolicy(
+            upkeep = new RaftSnapshotPolicy(
                     context.settings().logLength(), context.settings().logFileLength(), log.snapshots());
-            AeronNode next = new AeronNode(context, log.extent(), this::wake);
+            AeronNodeLifecycle next = new AeronNodeLifecycle(context, log.extent(), this::wake);
             next.start();
             node = next;
             hasStarted = true;
@@ -256,7 +256,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
         while (isStepDownDue
                 && !isStopping()
                 && System.nanoTime() - startNs < STEP_DOWN_LIMIT_NS
-                && PeerPoller.leader(context.peers().poll(NodeReport.Query.NONE))
+                && PeerStatusPoller.leader(context.peers().poll(NodeStatusReport.Query.NONE))
                         .isEmpty()) {
             LockSupport.parkNanos(PAUSE_NS);
         }
@@ -269,21 +269,21 @@ final class ClusterMembershipRunner implements AutoCloseable {
         }
     }
 
-    private void step(AeronNode current) {
+    private void step(AeronNodeLifecycle current) {
         if (leadingTerm != current.leaderTerm()) {
             stopLeading();
         }
-        CommittedEventQueue.Event event = current.events().poll();
-        if (event instanceof CommittedEventQueue.Batch batch) {
+        RaftCommittedEventQueue.Event event = current.events().poll();
+        if (event instanceof RaftCommittedEventQueue.Batch batch) {
             apply(current, batch);
-        } else if (event instanceof CommittedEventQueue.Term term) {
+        } else if (event instanceof RaftCommittedEventQueue.Term term) {
             begin(current, term);
-        } else if (event instanceof CommittedEventQueue.Snapshot snapshot) {
+        } else if (event instanceof RaftCommittedEventQueue.Snapshot snapshot) {
             purge(current, snapshot.logPosition());
         } else {
             // The Raft thread reads this flag after each change, so one of both threads sees the other.
             isParked = true;
-            boolean isDeposed = leadingTerm != AeronNode.NOT_LEADER && leadingTerm != current.leaderTerm();
+            boolean isDeposed = leadingTerm != AeronNodeLifecycle.NOT_LEADER && leadingTerm != current.leaderTerm();
             if (current.events().isEmpty() && !isDeposed && !current.hasEnded()) {
                 LockSupport.parkNanos(RESTART_PAUSE_NS);
             }
@@ -291,25 +291,25 @@ final class ClusterMembershipRunner implements AutoCloseable {
         }
     }
 
-    private void begin(AeronNode current, CommittedEventQueue.Term term) {
+    private void begin(AeronNodeLifecycle current, RaftCommittedEventQueue.Term term) {
         boolean isLeader = term.number() == current.leaderTerm();
         member.onTerm(term.number(), isLeader);
-        leadingTerm = isLeader ? term.number() : AeronNode.NOT_LEADER;
+        leadingTerm = isLeader ? term.number() : AeronNodeLifecycle.NOT_LEADER;
         if (isLeader) {
             onElected.run();
         }
     }
 
-    private void apply(AeronNode current, CommittedEventQueue.Batch batch) {
+    private void apply(AeronNodeLifecycle current, RaftCommittedEventQueue.Batch batch) {
         member.onBatch(batch.place(), new UnsafeBuffer(batch.bytes()), 0, batch.bytes().length, batch.logPosition());
         // After a restart of Aeron the log is replayed from a snapshot.
         logPosition = Math.max(logPosition, batch.logPosition());
-        if (leadingTerm != AeronNode.NOT_LEADER && upkeep.takeDue(logPosition)) {
+        if (leadingTerm != AeronNodeLifecycle.NOT_LEADER && upkeep.takeDue(logPosition)) {
             current.takeSnapshot();
         }
     }
 
-    private void purge(AeronNode current, long snapshot) {
+    private void purge(AeronNodeLifecycle current, long snapshot) {
         // First, since the sync that onSnapshot asks for takes a while.
         syncedLogPosition = Math.max(syncedLogPosition, member.syncedLogPosition());
         member.onSnapshot(snapshot);
@@ -328,9 +328,9 @@ final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private void stopLeading() {
-        if (leadingTerm != AeronNode.NOT_LEADER) {
+        if (leadingTerm != AeronNodeLifecycle.NOT_LEADER) {
             LOGGER.info("node is no longer the leader: term={}", leadingTerm);
-            leadingTerm = AeronNode.NOT_LEADER;
+            leadingTerm = AeronNodeLifecycle.NOT_LEADER;
             member.onDeposed();
         }
     }
@@ -340,6 +340,6 @@ final class ClusterMembershipRunner implements AutoCloseable {
     public void close() {
         isClosing = true;
         LockSupport.unpark(thread);
-        NodeThreads.join(thread);
+        ClusterNodeThreads.join(thread);
     }
 }

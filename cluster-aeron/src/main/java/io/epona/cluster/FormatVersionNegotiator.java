@@ -1,6 +1,6 @@
 package io.epona.cluster;
 
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,35 +16,35 @@ final class FormatVersionNegotiator {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatVersionNegotiator.class);
 
     private final ClusterSettings settings;
-    private final ChangeLogFilter waiting = new ChangeLogFilter();
+    private final ChangedConditionLogger waiting = new ChangedConditionLogger();
 
     FormatVersionNegotiator(ClusterSettings settings) {
         this.settings = settings;
     }
 
     /** @param reports of the other members that have just responded */
-    int commonVersion(List<NodeReport> reports) {
-        int common = EffectsFormat.SUPPORTED;
+    int commonVersion(List<NodeStatusReport> reports) {
+        int common = EffectsSchemaVersions.SUPPORTED;
         List<String> older = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         Map<Integer, Integer> versions = new HashMap<>();
         reports.forEach(report -> versions.put(report.node(), report.format().supported()));
-        versions.put(settings.node(), EffectsFormat.SUPPORTED);
+        versions.put(settings.node(), EffectsSchemaVersions.SUPPORTED);
         for (int node = 0; node < settings.members().size(); node++) {
-            int supported = versions.getOrDefault(node, EffectsFormat.BASELINE);
-            if (supported < EffectsFormat.SUPPORTED) {
+            int supported = versions.getOrDefault(node, EffectsSchemaVersions.BASELINE);
+            if (supported < EffectsSchemaVersions.SUPPORTED) {
                 (versions.containsKey(node) ? older : missing)
                         .add(settings.members().get(node).text());
             }
             common = Math.min(common, supported);
         }
-        if (common == EffectsFormat.SUPPORTED) {
+        if (common == EffectsSchemaVersions.SUPPORTED) {
             waiting.end();
             LOGGER.info("all nodes support the effects version, activating it: version={}", common);
         } else if (waiting.isDue(older + " " + missing)) {
             LOGGER.info(
                     "effects version is not activated until all nodes support it: version={} older={} missing={}",
-                    EffectsFormat.SUPPORTED,
+                    EffectsSchemaVersions.SUPPORTED,
                     String.join(",", older),
                     String.join(",", missing));
         }

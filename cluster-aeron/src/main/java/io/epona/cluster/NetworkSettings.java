@@ -1,6 +1,6 @@
 package io.epona.cluster;
 
-import io.epona.cluster.net.SourcePorts;
+import io.epona.cluster.net.ClusterUdpSourcePorts;
 import io.epona.protocol.tls.TlsFiles;
 
 /**
@@ -31,6 +31,6 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
             throw new IllegalArgumentException(
                     "TLS between nodes needs both cluster.tls.certificate and cluster.tls.trust");
         }
-        SourcePorts.parse(sourcePorts);
+        ClusterUdpSourcePorts.parse(sourcePorts);
     }
 }

@@ -1,7 +1,7 @@
 package io.epona.cluster;
 
-import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.net.DatagramProtection;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.net.ClusterDatagramCipher;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -52,7 +52,7 @@ final class PeerConnection implements AutoCloseable {
     /** The effects versions that a node advertises to anybody; empty if it does not respond. */
     static Optional<NodeFormatVersions> format(ClusterMember member) {
         try (PeerConnection call =
-                new PeerConnection(NodeNetwork.connect(InetAddress.getByName(member.host()), member.port()))) {
+                new PeerConnection(ClusterSocketFactory.connect(InetAddress.getByName(member.host()), member.port()))) {
             return Optional.of(NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT)));
         } catch (IOException e) {
             LOGGER.debug("node does not answer: member={} cause={}", member, e.getMessage());
@@ -78,7 +78,7 @@ final class PeerConnection implements AutoCloseable {
     }
 
     /** Empty from an earlier release, which has closed the connection. */
-    Optional<NodeReport> report(NodeReport.Query query, Optional<DatagramProtection> protection) throws IOException {
+    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection) throws IOException {
         begin(PeerRequestServer.ASK_REPORT);
         out.writeLong(query.term());
         out.writeBoolean(query.wantsDiskUsage());
@@ -87,14 +87,14 @@ final class PeerConnection implements AutoCloseable {
         }
         out.flush();
         try {
-            if (in.readInt() != NodeReport.MARK) {
+            if (in.readInt() != NodeStatusReport.MARK) {
                 return Optional.empty();
             }
         } catch (SocketException e) {
             // An earlier release does not read the query, so its close resets the connection.
             return Optional.empty();
         }
-        NodeReport report = NodeReport.read(in);
+        NodeStatusReport report = NodeStatusReport.read(in);
         if (isEncrypted()) {
             protection.orElseThrow().readKey(in);
         }
@@ -102,7 +102,7 @@ final class PeerConnection implements AutoCloseable {
     }
 
     /** Copies the node's files into the draft, and returns how far they reach in the Raft log. */
-    long fetch(NodeDirectory directory, CopyProgress progress) throws IOException {
+    long fetch(NodeDataDirectories directory, CopyProgress progress) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         try {
             int count = request(PeerRequestServer.ASK_FILES).readInt();
@@ -122,7 +122,7 @@ final class PeerConnection implements AutoCloseable {
         }
     }
 
-    private void fetchFile(NodeDirectory directory, CopyProgress progress) throws IOException {
+    private void fetchFile(NodeDataDirectories directory, CopyProgress progress) throws IOException {
         String name = in.readUTF();
         if (!NAME.matcher(name).matches()) {
             throw new IOException("node gives a file with an impossible name: name=" + name);

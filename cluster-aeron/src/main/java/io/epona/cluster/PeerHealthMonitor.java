@@ -2,8 +2,8 @@ package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.JournalHead;
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.store.EffectsSchemaVersions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +20,16 @@ final class PeerHealthMonitor implements AutoCloseable {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerHealthMonitor.class);
 
-    private final NodeContext context;
+    private final ClusterNodeContext context;
     private final Node node;
     private final Supplier<Map<String, Integer>> settings;
-    private final Thread thread = NodeThreads.daemon("epona-cluster-watch", this::run);
-    private final DiskSpaceMonitor disk;
-    private final ReplicaChecks checks;
+    private final Thread thread = ClusterNodeThreads.daemon("epona-cluster-watch", this::run);
+    private final NodeDiskSpaceMonitor disk;
+    private final ReplicaConsistencyChecker checks;
     private final FormatVersionNegotiator formats;
-    private final ClusterWarnings warnings = new ClusterWarnings();
-    private final ChangeLogFilter trouble = new ChangeLogFilter();
-    private volatile NodeHealth health = NodeHealth.UNKNOWN;
+    private final ClusterWarningLogger warnings = new ClusterWarningLogger();
+    private final ChangedConditionLogger trouble = new ChangedConditionLogger();
+    private volatile ClusterNodeHealth health = ClusterNodeHealth.UNKNOWN;
     private volatile String alarm = "";
     private volatile boolean isClosed;
 
@@ -38,18 +38,18 @@ final class PeerHealthMonitor implements AutoCloseable {
         /** Empty while it waits for its admission or opens its journal. */
         Optional<ClusterMembershipRunner> membership();
 
-        NodeReport report(NodeReport.Query query) throws IOException;
+        NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
         Optional<ClusterView> view();
     }
 
     /** @param settings for each key that must be the same on all nodes, a hash of its value */
-    PeerHealthMonitor(NodeContext context, Node node, Supplier<Map<String, Integer>> settings) {
+    PeerHealthMonitor(ClusterNodeContext context, Node node, Supplier<Map<String, Integer>> settings) {
         this.context = context;
         this.node = node;
         this.settings = settings;
-        disk = new DiskSpaceMonitor(context);
-        checks = new ReplicaChecks(context);
+        disk = new NodeDiskSpaceMonitor(context);
+        checks = new ReplicaConsistencyChecker(context);
         formats = new FormatVersionNegotiator(context.settings());
     }
 
@@ -62,7 +62,7 @@ final class PeerHealthMonitor implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    NodeHealth health() {
+    ClusterNodeHealth health() {
         return health;
     }
 
@@ -94,17 +94,17 @@ final class PeerHealthMonitor implements AutoCloseable {
         health = disk.measure(settings.get());
         alarm = context.directory().alarm();
         Optional<ClusterMembershipRunner> current = node.membership();
-        JournalHead head = current.map(membership -> membership.member().head()).orElse(JournalHead.START);
-        List<NodeReport> reports =
-                context.peers().poll(new NodeReport.Query(head.batchId().term(), disk.isSuspended()));
-        NodeReport own = node.report(NodeReport.Query.NONE);
+        LastCommittedJournalBatch head = current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
+        List<NodeStatusReport> reports =
+                context.peers().poll(new NodeStatusReport.Query(head.batchId().term(), disk.isSuspended()));
+        NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
         ClusterView view = node.view().orElseThrow();
         warnings.run(view, own, reports, context.peers().missing());
         if (current.isEmpty() || !current.equals(node.membership()) || isClosed) {
             return;
         }
         ClusterMembershipRunner membership = current.get();
-        if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsFormat.SUPPORTED) {
+        if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
         }
         disk.run(membership, own, reports);
@@ -116,6 +116,6 @@ final class PeerHealthMonitor implements AutoCloseable {
     public void close() {
         isClosed = true;
         wake();
-        NodeThreads.join(thread);
+        ClusterNodeThreads.join(thread);
     }
 }

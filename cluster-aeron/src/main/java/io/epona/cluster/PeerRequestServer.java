@@ -1,9 +1,9 @@
 package io.epona.cluster;
 
-import io.epona.cluster.files.NodeFile;
-import io.epona.cluster.files.PinnedFiles;
-import io.epona.cluster.net.DatagramProtection;
-import io.epona.cluster.net.NodeTls;
+import io.epona.cluster.files.ResyncedNodeFile;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.cluster.net.InterNodeTls;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -52,28 +52,28 @@ final class PeerRequestServer implements AutoCloseable {
     private static final long STALL_LIMIT_S = 60;
 
     private final ServerSocket server;
-    private final NodeNetwork network;
+    private final ClusterSocketFactory network;
     private final Node node;
-    private final ChangeLogFilter stranger = new ChangeLogFilter();
+    private final ChangedConditionLogger stranger = new ChangedConditionLogger();
     private final Set<Socket> callers = ConcurrentHashMap.newKeySet();
 
     /** The node that is asked. Any thread. */
     interface Node {
-        NodeReport report(NodeReport.Query query) throws IOException;
+        NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
-        PinnedFiles pin() throws IOException;
+        ResyncPinnedFiles pin() throws IOException;
 
         void scrub();
     }
 
-    private PeerRequestServer(ServerSocket server, NodeNetwork network, Node node) {
+    private PeerRequestServer(ServerSocket server, ClusterSocketFactory network, Node node) {
         this.server = server;
         this.network = network;
         this.node = node;
     }
 
     /** Listens for others. */
-    static PeerRequestServer open(ClusterMember own, NodeNetwork network, Node node) throws IOException {
+    static PeerRequestServer open(ClusterMember own, ClusterSocketFactory network, Node node) throws IOException {
         InetAddress host;
         try {
             host = network.addresses().refresh(own.host());
@@ -92,7 +92,7 @@ final class PeerRequestServer implements AutoCloseable {
                     e);
         }
         PeerRequestServer port = new PeerRequestServer(server, network, node);
-        NodeThreads.daemon("epona-node-port", port::accept).start();
+        ClusterNodeThreads.daemon("epona-node-port", port::accept).start();
         return port;
     }
 
@@ -104,7 +104,7 @@ final class PeerRequestServer implements AutoCloseable {
                 if (callers.size() > MAX_CALLERS || server.isClosed()) {
                     end(caller);
                 } else {
-                    NodeThreads.daemon("epona-node-port", () -> serve(caller)).start();
+                    ClusterNodeThreads.daemon("epona-node-port", () -> serve(caller)).start();
                 }
             } catch (IOException e) {
                 // The port was closed, or the caller has gone before it was accepted.
@@ -118,7 +118,7 @@ final class PeerRequestServer implements AutoCloseable {
             caller.setSoTimeout(REQUEST_TIMEOUT_MS);
             caller.setTcpNoDelay(true);
             int first = caller.getInputStream().read();
-            if (first == NodeTls.HANDSHAKE) {
+            if (first == InterNodeTls.HANDSHAKE) {
                 Socket secure = network.secure(caller);
                 serve(caller, secure, secure.getInputStream());
             } else if (first >= 0) {
@@ -158,31 +158,31 @@ final class PeerRequestServer implements AutoCloseable {
                 case ASK_REPORT -> report(in, out, isAuthenticated);
                 case ASK_FILES -> give(caller, out);
                 case ASK_SCRUB -> node.scrub();
-                case ASK_HEALTH -> node.report(NodeReport.Query.NONE).health().write(out);
-                case ASK_FORMAT -> node.report(NodeReport.Query.NONE).format().write(out);
-                default -> node.report(NodeReport.Query.NONE).state().write(out);
+                case ASK_HEALTH -> node.report(NodeStatusReport.Query.NONE).health().write(out);
+                case ASK_FORMAT -> node.report(NodeStatusReport.Query.NONE).format().write(out);
+                default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
             }
             out.flush();
         } while (request == ASK_REPORT);
     }
 
     private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated) throws IOException {
-        node.report(new NodeReport.Query(in.readLong(), in.readBoolean())).write(out);
+        node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out);
         if (isAuthenticated) {
-            DatagramProtection protection = network.protection().orElseThrow();
+            ClusterDatagramCipher protection = network.protection().orElseThrow();
             protection.readKey(in);
             protection.writeKey(out);
         }
     }
 
     private void give(Socket caller, DataOutputStream out) throws IOException {
-        PinnedFiles pinned = node.pin();
+        ResyncPinnedFiles pinned = node.pin();
         LOGGER.info("another node gets the files of this one: address={}", caller.getInetAddress());
         boolean isWhole = false;
         try {
             out.writeInt(pinned.files().size());
             out.writeLong(pinned.logEnd());
-            for (NodeFile file : pinned.files()) {
+            for (ResyncedNodeFile file : pinned.files()) {
                 out.writeUTF(file.name());
                 out.writeLong(file.length());
                 try (InputStream content = file.source().open()) {

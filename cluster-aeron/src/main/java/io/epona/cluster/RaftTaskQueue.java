@@ -1,6 +1,6 @@
 package io.epona.cluster;
 
-import io.epona.cluster.files.PinnedFiles;
+import io.epona.cluster.files.ResyncPinnedFiles;
 import java.io.IOException;
 import java.util.Queue;
 import java.util.concurrent.Callable;
@@ -26,11 +26,11 @@ final class RaftTaskQueue {
     }
 
     /** Blocks until the files are pinned. If that takes too long, a pin that comes later is released. */
-    PinnedFiles call(Callable<PinnedFiles> pin) throws IOException {
-        CompletableFuture<PinnedFiles> result = new CompletableFuture<>();
+    ResyncPinnedFiles call(Callable<ResyncPinnedFiles> pin) throws IOException {
+        CompletableFuture<ResyncPinnedFiles> result = new CompletableFuture<>();
         submit(() -> {
             try {
-                PinnedFiles pinned = pin.call();
+                ResyncPinnedFiles pinned = pin.call();
                 if (!result.complete(pinned)) {
                     pinned.release().getAsBoolean();
                 }

@@ -1,13 +1,13 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.ResyncException;
-import io.epona.broker.replica.ResyncReason;
-import io.epona.cluster.files.JournalScrub;
-import io.epona.cluster.files.NodeDirectory;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.cluster.files.JournalIntegrityCheck;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.log.RaftLogFiles;
-import io.epona.cluster.log.VoteFile;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftVoteFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
@@ -42,15 +42,15 @@ final class Resync {
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int CONFIRMATION_POLLS = 3;
     private static final long MAX_RETRY_DELAY_S = 60;
-    private static final NodeReport.Query DISK_USAGE = new NodeReport.Query(Long.MAX_VALUE, true);
+    private static final NodeStatusReport.Query DISK_USAGE = new NodeStatusReport.Query(Long.MAX_VALUE, true);
 
-    private final NodeContext context;
-    private final NodeDirectory directory;
-    private final NodeCounters counters;
+    private final ClusterNodeContext context;
+    private final NodeDataDirectories directory;
+    private final ClusterNodeCounters counters;
     private final BooleanSupplier isClosed;
     private final long heartbeatTimeoutNs;
     private final long startNs = System.nanoTime();
-    private final ChangeLogFilter obstacle = new ChangeLogFilter();
+    private final ChangedConditionLogger obstacle = new ChangedConditionLogger();
     private final Map<Integer, Integer> failuresBySource = new HashMap<>();
     private long progressNs;
     private boolean isInspected;
@@ -65,7 +65,7 @@ final class Resync {
         }
     }
 
-    Resync(NodeContext context, BooleanSupplier isClosed) {
+    Resync(ClusterNodeContext context, BooleanSupplier isClosed) {
         this.context = context;
         this.isClosed = isClosed;
         directory = context.directory();
@@ -78,15 +78,15 @@ final class Resync {
         return ownLog;
     }
 
-    private ResyncReason reason() {
-        return directory.resyncReason().orElse(ResyncReason.RAFT_STATE_LOST);
+    private NodeResyncReason reason() {
+        return directory.resyncReason().orElse(NodeResyncReason.RAFT_STATE_LOST);
     }
 
     private void inspectOwnLog() throws IOException {
-        if (!isInspected && (reason().isRaftStateIntact() || reason() == ResyncReason.RESTORED)) {
+        if (!isInspected && (reason().isRaftStateIntact() || reason() == NodeResyncReason.RESTORED)) {
             try {
-                ownLog = new RaftLogFiles(context.settings().directory()).inspect();
-            } catch (ResyncException e) {
+                ownLog = new RaftLogStartupRepair(context.settings().directory()).inspect();
+            } catch (NodeResyncRequiredException e) {
                 directory.requireResync(e);
             }
         }
@@ -94,40 +94,40 @@ final class Resync {
     }
 
     /** Tries one source, if there is a safe one; returns whether the node may start. */
-    boolean attempt(List<NodeReport> others) throws IOException {
+    boolean attempt(List<NodeStatusReport> others) throws IOException {
         inspectOwnLog();
-        if (PeerPoller.leader(others).isPresent()) {
+        if (PeerStatusPoller.leader(others).isPresent()) {
             // Until then the leader may still commit by an acknowledgement that this node has sent before it stopped.
             await(startNs + heartbeatTimeoutNs);
             return copyWithLeader(context.peers().poll(DISK_USAGE));
         } else if (ownLog == null) {
             return false;
-        } else if (reason() == ResyncReason.RESTORED) {
+        } else if (reason() == NodeResyncReason.RESTORED) {
             return settleRestored(others);
         }
-        Optional<NodeReport> source = choose(others.stream()
+        Optional<NodeStatusReport> source = choose(others.stream()
                 .filter(other -> other.isParticipating() && other.log() != null)
                 .filter(other ->
-                        reason() == ResyncReason.JOURNAL_DAMAGED || other.log().isAsRecentAs(ownLog)));
+                        reason() == NodeResyncReason.JOURNAL_DAMAGED || other.log().isAsRecentAs(ownLog)));
         return source.isPresent() && copy(source.get(), this::acceptIfRecent);
     }
 
     /** Followers before the leader, and those whose copies have failed last. */
-    private Optional<NodeReport> choose(Stream<NodeReport> sources) {
+    private Optional<NodeStatusReport> choose(Stream<NodeStatusReport> sources) {
         return sources.min(
-                Comparator.<NodeReport, Integer>comparing(other -> failuresBySource.getOrDefault(other.node(), 0))
+                Comparator.<NodeStatusReport, Integer>comparing(other -> failuresBySource.getOrDefault(other.node(), 0))
                         .thenComparing(other -> other.role() == Role.LEADER));
     }
 
-    private boolean copyWithLeader(List<NodeReport> others) throws IOException {
+    private boolean copyWithLeader(List<NodeStatusReport> others) throws IOException {
         long askedNs = System.nanoTime();
-        Optional<NodeReport> found = PeerPoller.leader(others);
+        Optional<NodeStatusReport> found = PeerStatusPoller.leader(others);
         if (found.isEmpty()) {
             return false;
         }
-        NodeState leader = found.get().state();
+        NodeStateForJoin leader = found.get().state();
         // An earlier release reports no term as a follower, and gives no files as the leader.
-        Optional<NodeReport> source = choose(others.stream()
+        Optional<NodeStatusReport> source = choose(others.stream()
                 .filter(other -> other.log() == null
                         ? other.role() == Role.FOLLOWER
                         : other.role().isHealthy() && other.state().term() == leader.term()));
@@ -137,7 +137,7 @@ final class Resync {
         // Beside the copy, which a later election need not spoil.
         CompletableFuture<Boolean> isConfirmed = CompletableFuture.supplyAsync(
                 () -> isStillLeader(leader, askedNs),
-                task -> NodeThreads.daemon("epona-resync", task).start());
+                task -> ClusterNodeThreads.daemon("epona-resync", task).start());
         if (!makeRoom(source.get(), isConfirmed)) {
             return false;
         }
@@ -154,10 +154,10 @@ final class Resync {
     }
 
     /** A leader that is cut off believes for a while that it still leads. A busy one may miss a poll. */
-    private boolean isStillLeader(NodeState leader, long askedNs) {
+    private boolean isStillLeader(NodeStateForJoin leader, long askedNs) {
         await(askedNs + 2 * heartbeatTimeoutNs);
         for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {
-            for (NodeReport later : context.peers().poll(NodeReport.Query.NONE)) {
+            for (NodeStatusReport later : context.peers().poll(NodeStatusReport.Query.NONE)) {
                 if (later.node() == leader.node()) {
                     return later.role() == Role.LEADER && later.state().term() == leader.term();
                 }
@@ -167,14 +167,14 @@ final class Resync {
     }
 
     /** The old files stay until the new ones are verified, unless only their removal makes room. */
-    private boolean makeRoom(NodeReport source, CompletableFuture<Boolean> isLeaderConfirmed) throws IOException {
+    private boolean makeRoom(NodeStatusReport source, CompletableFuture<Boolean> isLeaderConfirmed) throws IOException {
         long needed = source.details().diskUsage() + context.settings().diskReserve();
         long usable = directory.usableSpace();
         if (usable >= needed) {
             return true;
         } else if (!isLeaderConfirmed.join()) {
             return false;
-        } else if (reason() == ResyncReason.DIVERGED || usable + directory.diskUsage() < needed) {
+        } else if (reason() == NodeResyncReason.DIVERGED || usable + directory.diskUsage() < needed) {
             logObstacle(source, new IOException("disk has no room for the copy: neededMb=" + (needed >> 20)));
             return false;
         }
@@ -185,8 +185,8 @@ final class Resync {
 
     private void acceptIfRecent(RaftLogExtent copied) throws IOException {
         if (copied.isAsRecentAs(ownLog)) {
-            accept(VoteFile.NONE);
-        } else if (reason() == ResyncReason.JOURNAL_DAMAGED) {
+            accept(RaftVoteFile.NONE);
+        } else if (reason() == NodeResyncReason.JOURNAL_DAMAGED) {
             // The node's own log has more, and brings the copied journal up to date.
             directory.acceptJournal();
         } else {
@@ -195,21 +195,21 @@ final class Resync {
     }
 
     /** Without a leader, and with the logs of all members at hand, the most recent one has all that is left. */
-    private boolean settleRestored(List<NodeReport> others) throws IOException {
+    private boolean settleRestored(List<NodeStatusReport> others) throws IOException {
         if (others.size() < context.settings().members().size() - 1
                 || others.stream().anyMatch(other -> other.log() == null)) {
             return false;
         }
-        NodeReport best = others.stream()
+        NodeStatusReport best = others.stream()
                 .reduce((one, other) -> one.log().isAsRecentAs(other.log()) ? one : other)
                 .orElseThrow();
         if (ownLog.isAsRecentAs(best.log())) {
             LOGGER.warn("node starts from a copy of its directory, since no member has a more recent log");
-            VoteFile.raise(context.settings().directory(), ownLog.lastTerm() + 1);
+            RaftVoteFile.raise(context.settings().directory(), ownLog.lastTerm() + 1);
             directory.claim();
             return true;
         }
-        Optional<NodeReport> source = choose(others.stream()
+        Optional<NodeStatusReport> source = choose(others.stream()
                 .filter(other -> other.isParticipating() && other.log().isAsRecentAs(best.log())));
         return source.isPresent()
                 && copy(source.get(), copied -> {
@@ -222,14 +222,14 @@ final class Resync {
 
     private void accept(long leastVote) throws IOException {
         long ownVote = ownLog == null
-                ? VoteFile.NONE
-                : VoteFile.read(context.settings().directory());
-        VoteFile.raise(directory.clusterDraft(), Math.max(leastVote, ownVote));
+                ? RaftVoteFile.NONE
+                : RaftVoteFile.read(context.settings().directory());
+        RaftVoteFile.raise(directory.clusterDraft(), Math.max(leastVote, ownVote));
         directory.acceptDraft();
     }
 
     /** Copies the journal from which a new cluster starts; returns whether that has succeeded. */
-    boolean copyOrigin(NodeReport origin) throws IOException {
+    boolean copyOrigin(NodeStatusReport origin) throws IOException {
         return copy(origin, copied -> directory.acceptJournal());
     }
 
@@ -239,7 +239,7 @@ final class Resync {
         void accept(RaftLogExtent copied) throws IOException;
     }
 
-    private boolean copy(NodeReport source, Acceptance acceptance) throws IOException {
+    private boolean copy(NodeStatusReport source, Acceptance acceptance) throws IOException {
         ClusterMember member = context.settings().members().get(source.node());
         long beganNs = System.nanoTime();
         progressNs = beganNs;
@@ -247,7 +247,7 @@ final class Resync {
         LOGGER.info(
                 "resync begins: from={} reason={} bytes={}",
                 source.node(),
-                directory.resyncReason().map(ResyncReason::name).orElse("EMPTY"),
+                directory.resyncReason().map(NodeResyncReason::name).orElse("EMPTY"),
                 source.details().diskUsage() == 0 ? "unknown" : source.details().diskUsage());
         try (PeerConnection call = context.peers().connect(member)) {
             directory.createDraft();
@@ -286,14 +286,14 @@ final class Resync {
 
     private RaftLogExtent verify(long expectedEnd) throws IOException {
         try {
-            JournalScrub.run(directory.journalDraft(), length -> {});
-            RaftLogExtent copied = new RaftLogFiles(directory.clusterDraft()).verify();
+            JournalIntegrityCheck.run(directory.journalDraft(), length -> {});
+            RaftLogExtent copied = new RaftLogStartupRepair(directory.clusterDraft()).verify();
             if (copied.end() != expectedEnd) {
                 throw new DamagedCopyException(
                         "Raft log ends early: end=" + copied.end() + " expected=" + expectedEnd, null);
             }
             return copied;
-        } catch (ResyncException e) {
+        } catch (NodeResyncRequiredException e) {
             throw new DamagedCopyException(e.getMessage(), e);
         }
     }
@@ -306,7 +306,7 @@ final class Resync {
         }
     }
 
-    private void logObstacle(NodeReport source, IOException cause) {
+    private void logObstacle(NodeStatusReport source, IOException cause) {
         if (!isClosed.getAsBoolean() && obstacle.isDue(source.node() + " " + cause.getMessage())) {
             LOGGER.warn("resync fails, and is tried again: from={} cause={}", source.node(), cause.getMessage());
         }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.net.NodeTls;
-import io.epona.cluster.net.UdpProbe;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.net.InterNodeTls;
+import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -64,7 +64,7 @@ class EncryptedClusterTest {
             restartOneByOne(cluster, new NetworkSettings(0, "", members, false));
             restartOneByOne(cluster, new NetworkSettings(0, "", members, true));
             cluster.stop(2);
-            NodeDirectory.delete(cluster.data(2));
+            NodeDataDirectories.delete(cluster.data(2));
             cluster.start(2);
 
             cluster.awaitHealthy();
@@ -85,7 +85,7 @@ class EncryptedClusterTest {
 
     private static void assertNoFilesFor(LocalCluster cluster, NetworkSettings caller) {
         cluster.setNetwork(caller);
-        NodeNetwork network = new NodeNetwork(cluster.settings(1));
+        ClusterSocketFactory network = new ClusterSocketFactory(cluster.settings(1));
         assertThrows(IOException.class, () -> {
             try (PeerConnection call =
                     new PeerConnection(network.connect(cluster.settings(0).own()))) {
@@ -102,20 +102,20 @@ class EncryptedClusterTest {
             socket.send(new DatagramPacket(new byte[64], 64, consensus));
         }
         cluster.await(() -> cluster.view(0).counters().droppedDatagrams() > before, "it is counted");
-        assertTrue(UdpProbe.reaches(consensus));
+        assertTrue(UdpReachabilityProbe.reaches(consensus));
     }
 
     @Test
     void shouldRejectATrustedCertificateOfANonMember() throws Exception {
         TlsFiles files = certificate("application", "dns:application.example");
-        assertThrows(IllegalArgumentException.class, () -> NodeTls.requireCertificateFor("node0.example", files));
-        NodeTls tls = new NodeTls(files, List.of("node0.example"));
+        assertThrows(IllegalArgumentException.class, () -> InterNodeTls.requireCertificateFor("node0.example", files));
+        InterNodeTls tls = new InterNodeTls(files, List.of("node0.example"));
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket caller = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket accepted = server.accept()) {
             FutureTask<Socket> connecting = new FutureTask<>(() -> tls.connect(caller, "application.example"));
             new Thread(connecting).start();
-            assertEquals(NodeTls.HANDSHAKE, accepted.getInputStream().read());
+            assertEquals(InterNodeTls.HANDSHAKE, accepted.getInputStream().read());
 
             String refusal =
                     assertThrows(SSLException.class, () -> tls.accept(accepted)).getMessage();

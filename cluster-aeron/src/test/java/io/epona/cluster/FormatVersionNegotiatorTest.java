@@ -2,7 +2,7 @@ package io.epona.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Node 0 decides by the reports of the two others. */
 class FormatVersionNegotiatorTest {
-    private static final int CURRENT = EffectsFormat.SUPPORTED;
+    private static final int CURRENT = EffectsSchemaVersions.SUPPORTED;
 
     private final FormatVersionNegotiator poll = new FormatVersionNegotiator(new ClusterSettings(
             0,
@@ -23,13 +23,13 @@ class FormatVersionNegotiatorTest {
             ClusterSettings.MIN_LOG_LENGTH,
             1_000));
 
-    private static NodeState state(int node) {
-        return new NodeState(node, "members", NodeState.Phase.FOLLOWS, 0, -1, 4096, 0);
+    private static NodeStateForJoin state(int node) {
+        return new NodeStateForJoin(node, "members", NodeStateForJoin.Phase.FOLLOWS, 0, -1, 4096, 0);
     }
 
-    private static NodeReport report(int node, int supported) {
-        return NodeReport.ofEarlierRelease(
-                state(node), NodeHealth.UNKNOWN, new NodeFormatVersions(supported, NodeFormatVersions.NOT_OPEN));
+    private static NodeStatusReport report(int node, int supported) {
+        return NodeStatusReport.ofEarlierRelease(
+                state(node), ClusterNodeHealth.UNKNOWN, new NodeFormatVersions(supported, NodeFormatVersions.NOT_OPEN));
     }
 
     @Test
@@ -44,8 +44,8 @@ class FormatVersionNegotiatorTest {
 
     @Test
     void shouldNotCountWhatAMemberAdvertisedBeforeItWentDown() {
-        assertEquals(EffectsFormat.BASELINE, poll.commonVersion(List.of(report(1, CURRENT))));
-        assertEquals(EffectsFormat.BASELINE, poll.commonVersion(List.of(report(2, CURRENT))));
+        assertEquals(EffectsSchemaVersions.BASELINE, poll.commonVersion(List.of(report(1, CURRENT))));
+        assertEquals(EffectsSchemaVersions.BASELINE, poll.commonVersion(List.of(report(2, CURRENT))));
     }
 
     /** Such a release responds to every request that it does not know with its state. */

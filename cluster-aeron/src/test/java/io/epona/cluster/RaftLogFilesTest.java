@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.Place;
-import io.epona.broker.replica.ResyncException;
-import io.epona.broker.replica.ResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.NodeResyncReason;
 import io.epona.cluster.LocalCluster.Spot;
-import io.epona.cluster.files.NodeDirectory;
-import io.epona.cluster.log.RaftLogFiles;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -43,13 +43,13 @@ class RaftLogFilesTest {
             original = directory.resolve("original");
             LocalCluster.copy(cluster.settings(follower).directory(), original);
         }
-        end = new RaftLogFiles(original).verify().end();
+        end = new RaftLogStartupRepair(original).verify().end();
         fresh();
     }
 
     private void fresh() throws IOException {
         if (files != null) {
-            NodeDirectory.delete(files);
+            NodeDataDirectories.delete(files);
         }
         files = directory.resolve("copy" + copies++);
         LocalCluster.copy(original, files);
@@ -65,13 +65,13 @@ class RaftLogFilesTest {
     }
 
     private long recover(long journalEnd) throws IOException {
-        return new RaftLogFiles(files).recover(Place.START, journalEnd).extent().end();
+        return new RaftLogStartupRepair(files).recover(Place.START, journalEnd).extent().end();
     }
 
     private void assertDamage(long journalEnd) throws IOException {
         assertEquals(
-                ResyncReason.RAFT_STATE_LOST,
-                assertThrows(ResyncException.class, () -> recover(journalEnd)).reason());
+                NodeResyncReason.RAFT_STATE_LOST,
+                assertThrows(NodeResyncRequiredException.class, () -> recover(journalEnd)).reason());
         fresh();
     }
 
@@ -85,7 +85,7 @@ class RaftLogFilesTest {
             cut(tear, true);
             long recovered = recover(0);
             assertTrue(recovered <= tear && recovered > tear - 8_192, "tear=" + tear + " end=" + recovered);
-            assertEquals(recovered, new RaftLogFiles(files).verify().end());
+            assertEquals(recovered, new RaftLogStartupRepair(files).verify().end());
             fresh();
         }
 
@@ -99,7 +99,7 @@ class RaftLogFilesTest {
         assertDamage(0);
         Spot.find(files.resolve("archive"), "aeron:").flipBit();
         assertDamage(0);
-        for (Path index : RaftLogFiles.indexFiles(Path.of(""))) {
+        for (Path index : RaftLogStartupRepair.indexFiles(Path.of(""))) {
             Files.write(files.resolve(index), new byte[3]);
             assertDamage(end);
             Files.delete(files.resolve(index));

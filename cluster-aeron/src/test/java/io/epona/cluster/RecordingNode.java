@@ -1,10 +1,10 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.replica.JournalHead;
-import io.epona.broker.replica.PinnedJournal;
+import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.replica.Place;
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,7 +17,7 @@ class RecordingNode implements Agreement.Member {
 
     volatile long ledTerm = -1;
     volatile long snapshot;
-    volatile int commonEffectsVersion = EffectsFormat.BASELINE;
+    volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
     volatile Throwable failure;
     /** Runs for each batch, to stall the consensus thread. */
     volatile Runnable burden = () -> {};
@@ -60,13 +60,13 @@ class RecordingNode implements Agreement.Member {
     }
 
     @Override
-    public PinnedJournal pinJournal() throws IOException {
+    public ResyncPinnedJournal pinJournal() throws IOException {
         throw new IOException("a witness has no journal");
     }
 
     @Override
-    public JournalHead head() {
-        return JournalHead.START;
+    public LastCommittedJournalBatch head() {
+        return LastCommittedJournalBatch.START;
     }
 
     @Override

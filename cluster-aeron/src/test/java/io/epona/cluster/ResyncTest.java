@@ -8,7 +8,7 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.LocalCluster.Spot;
-import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -58,7 +58,7 @@ class ResyncTest {
 
     private List<String> stopAndBrowseAlone(int node) throws Exception {
         cluster.stop(node);
-        assertEquals("", NodeDetachment.run(cluster.data(node)).problem());
+        assertEquals("", NodeToStandaloneConverter.run(cluster.data(node)).problem());
         return LocalCluster.browseAlone(cluster.data(node));
     }
 
@@ -83,7 +83,7 @@ class ResyncTest {
         cluster.awaitHealthy();
         Spot.find(cluster.data(second).resolve("journal"), "the-first").flipBit();
         cluster.stop(first);
-        NodeDirectory.delete(cluster.data(first));
+        NodeDataDirectories.delete(cluster.data(first));
 
         cluster.start(first);
 
@@ -120,7 +120,7 @@ class ResyncTest {
         cluster.start(first);
         cluster.send("after the backup");
         cluster.stop(leader, first);
-        NodeDirectory.delete(cluster.data(first));
+        NodeDataDirectories.delete(cluster.data(first));
         Files.move(directory.resolve("backup"), cluster.data(first));
 
         cluster.start(first, second);
@@ -155,7 +155,7 @@ class ResyncTest {
         cluster.start(first);
         cluster.send("forgotten");
         cluster.stop(leader, first);
-        NodeDirectory.delete(cluster.data(first));
+        NodeDataDirectories.delete(cluster.data(first));
         Files.move(directory.resolve("backup"), cluster.data(first));
         Files.delete(cluster.data(first).resolve("cluster/node"));
         cluster.start(first, second);
@@ -172,7 +172,7 @@ class ResyncTest {
         cluster.await(() -> cluster.view(other).members().get(node).alarm().contains("diverged-"), "alarm");
         cluster.awaitHealthy();
         Path files = Path.of(cluster.view(other).members().get(node).alarm());
-        NodeDirectory.delete(files.resolve("cluster"));
+        NodeDataDirectories.delete(files.resolve("cluster"));
         assertEquals(kept, LocalCluster.browseAlone(files));
     }
 
@@ -206,7 +206,7 @@ class ResyncTest {
             other.await(() -> other.view(first).clusterId() != 0, "cluster id");
         }
         cluster.stop(first);
-        NodeDirectory.delete(cluster.data(first));
+        NodeDataDirectories.delete(cluster.data(first));
         Files.move(directory.resolve("other/node" + first), cluster.data(first));
 
         cluster.start(first);

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.cluster.files.NodeDirectory;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.log.RaftLogFiles;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class RunbookTest {
     @Test
     void shouldMoveANodeToAnotherAddress() throws Exception {
         cluster.stop(0, 1, 2);
-        NodeDirectory.delete(cluster.data(2));
+        NodeDataDirectories.delete(cluster.data(2));
         cluster.moveMember(2);
 
         cluster.start(0, 1, 2);
@@ -74,7 +74,7 @@ class RunbookTest {
     void shouldRecoverFromALostMajorityWithWhatOnlyTheRaftLogHas() throws Exception {
         int survivor = (leader + 1) % 3;
         Path journal = cluster.data(survivor).resolve("journal");
-        assertThrows(IOException.class, () -> NodeDetachment.run(cluster.data(survivor)), "it is running");
+        assertThrows(IOException.class, () -> NodeToStandaloneConverter.run(cluster.data(survivor)), "it is running");
         cluster.stop(survivor);
         LocalCluster.copy(journal, directory.resolve("journal"));
         cluster.start(survivor);
@@ -82,12 +82,12 @@ class RunbookTest {
         cluster.awaitHealthy();
         cluster.stop(survivor, leader, (leader + 2) % 3);
         // A power loss discards what the journal has not synced.
-        NodeDirectory.delete(journal);
+        NodeDataDirectories.delete(journal);
         Files.move(directory.resolve("journal"), journal);
-        NodeDirectory.delete(cluster.data(leader));
-        NodeDirectory.delete(cluster.data((leader + 2) % 3));
+        NodeDataDirectories.delete(cluster.data(leader));
+        NodeDataDirectories.delete(cluster.data((leader + 2) % 3));
 
-        assertTrue(NodeDetachment.run(cluster.data(survivor)).appliedBatches() >= 2);
+        assertTrue(NodeToStandaloneConverter.run(cluster.data(survivor)).appliedBatches() >= 2);
         cluster.start(0, 1, 2);
         cluster.send("4");
         cluster.stop(cluster.awaitHealthy());
@@ -101,7 +101,7 @@ class RunbookTest {
             cluster.sendBulk(40, false);
             cluster.awaitHealthy();
             cluster.stop(0, 1, 2);
-            RaftLogExtent log = new RaftLogFiles(cluster.settings(0).directory()).verify();
+            RaftLogExtent log = new RaftLogStartupRepair(cluster.settings(0).directory()).verify();
             assertTrue(
                     log.end() - log.start() <= ClusterSettings.MIN_LOG_LENGTH + 16L * LocalCluster.MIB, log::toString);
             cluster.start(0, 1, 2);

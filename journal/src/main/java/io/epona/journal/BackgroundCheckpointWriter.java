@@ -27,7 +27,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
     private static final int PENDING_LIMIT = 4;
 
     private final StorageDirectory disk;
-    private final SegmentPipeline pipeline;
+    private final SegmentFileMaintenanceThread pipeline;
     private final LongSupplier appendPosition;
     private final Queue<Chunk> freeChunks;
     private final long journalId;
@@ -54,7 +54,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
     /** @param freeChunks a thread-safe pool that successive checkpoints share */
     BackgroundCheckpointWriter(
             StorageDirectory disk,
-            SegmentPipeline pipeline,
+            SegmentFileMaintenanceThread pipeline,
             LongSupplier appendPosition,
             Queue<Chunk> freeChunks,
             long journalId,

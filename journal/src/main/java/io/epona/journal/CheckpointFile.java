@@ -3,7 +3,7 @@ package io.epona.journal;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.segment.FileWindow;
+import io.epona.journal.segment.SlidingFileWindow;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +14,7 @@ final class CheckpointFile implements CheckpointReader, Closeable {
     private static final int WINDOW_LENGTH = 4 * 1024 * 1024;
 
     private final DiskFile file;
-    private final FileWindow window;
+    private final SlidingFileWindow window;
     private final long length;
     private final CheckpointFormat.Header header;
     private final String defect;
@@ -23,7 +23,7 @@ final class CheckpointFile implements CheckpointReader, Closeable {
     private CheckpointFile(DiskFile file) throws IOException {
         this.file = file;
         length = file.length();
-        window = new FileWindow((int) Math.min(WINDOW_LENGTH, Math.max(length, CheckpointFormat.HEADER_LENGTH)));
+        window = new SlidingFileWindow((int) Math.min(WINDOW_LENGTH, Math.max(length, CheckpointFormat.HEADER_LENGTH)));
         window.open(file);
         byte[] bytes = new byte[CheckpointFormat.HEADER_LENGTH];
         file.read(0, ByteBuffer.wrap(bytes));

@@ -19,13 +19,13 @@ final class CheckpointRecovery {
 
     private final StorageDirectory disk;
     private final List<SegmentHeader> segments;
-    private final RecoveryHandler handler;
+    private final JournalRecoveryHandler handler;
     private boolean isUnusable;
     private long startPosition;
     /** A checkpoint is renamed into place only once the log is synced this far. */
     private long syncedPosition;
 
-    CheckpointRecovery(StorageDirectory disk, List<SegmentHeader> segments, RecoveryHandler handler) {
+    CheckpointRecovery(StorageDirectory disk, List<SegmentHeader> segments, JournalRecoveryHandler handler) {
         this.disk = disk;
         this.segments = segments;
         this.handler = handler;
@@ -55,8 +55,8 @@ final class CheckpointRecovery {
      *
      * @return the scan that replayed the records
      */
-    RecoveryScan read() throws IOException, JournalCorruptException {
-        RecoveryScan scan = run();
+    JournalRecoveryScan read() throws IOException, JournalCorruptException {
+        JournalRecoveryScan scan = run();
         if (scan == null) {
             scan = readAll();
         }
@@ -74,10 +74,10 @@ final class CheckpointRecovery {
         return scan;
     }
 
-    private RecoveryScan readAll() throws IOException, JournalCorruptException {
+    private JournalRecoveryScan readAll() throws IOException, JournalCorruptException {
         long end = segments.get(segments.size() - 1).nextBasePosition();
         RecoveryProgressLogger progress = new RecoveryProgressLogger(disk, oldest().basePosition(), end);
-        RecoveryScan scan = new RecoveryScan(disk, segments, view -> {
+        JournalRecoveryScan scan = new JournalRecoveryScan(disk, segments, view -> {
             handler.onRecord(view);
             progress.reach(view.position());
         });
@@ -86,7 +86,7 @@ final class CheckpointRecovery {
     }
 
     /** @return null if the whole log must be replayed instead */
-    private RecoveryScan run() throws IOException, JournalCorruptException {
+    private JournalRecoveryScan run() throws IOException, JournalCorruptException {
         try (CheckpointFile file = open()) {
             return file == null || !isForThisLog(file) ? null : runFrom(file);
         }
@@ -135,10 +135,10 @@ final class CheckpointRecovery {
         isUnusable = true;
     }
 
-    private RecoveryScan runFrom(CheckpointFile file) throws IOException, JournalCorruptException {
+    private JournalRecoveryScan runFrom(CheckpointFile file) throws IOException, JournalCorruptException {
         long start = file.header().startPosition();
         long end = file.header().endPosition();
-        if (!new RecoveryScan(disk, segments, view -> {}).reaches(indexOf(start), start, end)) {
+        if (!new JournalRecoveryScan(disk, segments, view -> {}).reaches(indexOf(start), start, end)) {
             reject("log ends before the checkpoint: endPosition=" + end);
             return null;
         }
@@ -147,7 +147,7 @@ final class CheckpointRecovery {
             return null;
         }
         startPosition = start;
-        RecoveryScan scan = new RecoveryScan(disk, segments, handler);
+        JournalRecoveryScan scan = new JournalRecoveryScan(disk, segments, handler);
         scan.run(indexOf(start), start);
         return scan;
     }

@@ -91,7 +91,7 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      * @throws IllegalArgumentException if the position is outside the log
      * @throws JournalFailedException if the record cannot be read or its checksum does not match
      */
-    void read(long position, RecordView view);
+    void read(long position, JournalRecordView view);
 
     /**
      * Copies raw bytes of a segment file, to salvage a {@linkplain JournalFailedException#isDamage damaged} record.

@@ -13,7 +13,7 @@ public interface JournalCursor {
      * @return false if there is none before the limit
      * @throws JournalFailedException if the record is unreadable or damaged; the journal itself has not failed
      */
-    boolean next(RecordView view);
+    boolean next(JournalRecordView view);
 
     /**
      * Skips the {@linkplain JournalFailedException#isDamage damage} that {@link #next} reported at {@link #position},

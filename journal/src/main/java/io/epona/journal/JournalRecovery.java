@@ -3,10 +3,10 @@ package io.epona.journal;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.segment.RecoveredLog;
+import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
-import io.epona.journal.segment.SetAsideFiles;
+import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.TruncatedJournalDataBackup;
 import io.epona.journal.segment.SpareSegmentPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,25 +31,25 @@ final class JournalRecovery {
     private static final int FIRST_LENGTH = 4 * 1024 * 1024;
 
     private static final List<String> TEMPORARY_FILES = List.of(
-            SegmentReserve.PREPARED_FILE,
-            NextSegmentPreparer.SPARSE_FILE,
+            DiskFullSegmentReserve.PREPARED_FILE,
+            NextJournalSegmentPreparer.SPARSE_FILE,
             FsyncLatencyProbe.FILE,
             CheckpointFormat.TEMPORARY_FILE);
 
     private final StorageDirectory disk;
     private final JournalConfig config;
-    private final RecoveryHandler handler;
-    private final SetAsideFiles setAside;
+    private final JournalRecoveryHandler handler;
+    private final TruncatedJournalDataBackup setAside;
 
-    JournalRecovery(StorageDirectory disk, JournalConfig config, RecoveryHandler handler) {
+    JournalRecovery(StorageDirectory disk, JournalConfig config, JournalRecoveryHandler handler) {
         this.disk = disk;
         this.config = config;
         this.handler = handler;
-        setAside = new SetAsideFiles(disk);
+        setAside = new TruncatedJournalDataBackup(disk);
     }
 
-    RecoveredLog run() throws IOException, JournalOpenException {
-        SegmentListing listing = new SegmentListing(disk);
+    RecoveredJournal run() throws IOException, JournalOpenException {
+        JournalSegmentListing listing = new JournalSegmentListing(disk);
         List<SegmentHeader> segments = listing.load();
         if (segments.isEmpty()) {
             clearFiles(listing, List.of());
@@ -57,7 +57,7 @@ final class JournalRecovery {
         }
         long startNs = System.nanoTime();
         CheckpointRecovery checkpoint = new CheckpointRecovery(disk, segments, handler);
-        RecoveryScan scan = checkpoint.read();
+        JournalRecoveryScan scan = checkpoint.read();
         LOGGER.info(
                 "journal read: directory={} segments={} startPosition={} endPosition={} tookMs={}",
                 disk,
@@ -74,7 +74,7 @@ final class JournalRecovery {
         return truncateAndSync(segments, scan, spares);
     }
 
-    private void clearFiles(SegmentListing listing, List<SpareSegmentPool.Spare> spares) throws IOException {
+    private void clearFiles(JournalSegmentListing listing, List<SpareSegmentPool.Spare> spares) throws IOException {
         if (listing.headlessFile() != null) {
             LOGGER.info("segment without header set aside: directory={} segment={}", disk, listing.headlessFile());
             setAside.rename(listing.headlessFile());
@@ -84,8 +84,8 @@ final class JournalRecovery {
         }
         List<String> kept = new ArrayList<>(
                 spares.stream().map(SpareSegmentPool.Spare::name).toList());
-        if (isWhole(SegmentReserve.PREPARED_FILE)) {
-            kept.add(SegmentReserve.PREPARED_FILE);
+        if (isWhole(DiskFullSegmentReserve.PREPARED_FILE)) {
+            kept.add(DiskFullSegmentReserve.PREPARED_FILE);
         }
         for (String name : disk.list()) {
             boolean isTemporary = TEMPORARY_FILES.contains(name) || SpareSegmentPool.isFileName(name);
@@ -100,13 +100,13 @@ final class JournalRecovery {
      * remains of an unsynced write. It is zero-filled and reused as a spare, since a full disk may have no space for
      * another.
      */
-    private void clearNext(SegmentListing listing) throws IOException {
+    private void clearNext(JournalSegmentListing listing) throws IOException {
         String name = listing.next().fileName();
         if (listing.holdsNextRecords()) {
             LOGGER.info("segment that had not begun set aside: directory={} segment={}", disk, name);
             setAside.rename(name);
         } else {
-            disk.rename(name, SegmentReserve.PREPARED_FILE);
+            disk.rename(name, DiskFullSegmentReserve.PREPARED_FILE);
         }
     }
 
@@ -119,27 +119,27 @@ final class JournalRecovery {
         }
     }
 
-    private RecoveredLog create() throws IOException {
+    private RecoveredJournal create() throws IOException {
         int length = Math.min(FIRST_LENGTH, config.segmentLength());
         SegmentHeader header = SegmentHeader.create(
                 new SecureRandom().nextLong(), 0, config.clock().millis(), length);
-        DiskFile file = NextSegmentPreparer.createSparseFile(disk, length);
+        DiskFile file = NextJournalSegmentPreparer.createSparseFile(disk, length);
         try {
             if (config.level() == DurabilityLevel.FSYNC) {
                 // Allocate the blocks, so that later fsyncs need not update metadata.
                 fill(file, 0, length);
             }
-            NextSegmentPreparer.installAsSegment(disk, file, NextSegmentPreparer.SPARSE_FILE, header);
+            NextJournalSegmentPreparer.installAsSegment(disk, file, NextJournalSegmentPreparer.SPARSE_FILE, header);
         } catch (IOException e) {
             file.close();
             throw e;
         }
         LOGGER.info("journal created: directory={} segmentLength={}", disk, config.segmentLength());
-        return new RecoveredLog(List.of(header), file, header.firstRecordPosition(), false, List.of(), false);
+        return new RecoveredJournal(List.of(header), file, header.firstRecordPosition(), false, List.of(), false);
     }
 
-    private RecoveredLog truncateAndSync(
-            List<SegmentHeader> segments, RecoveryScan scan, List<SpareSegmentPool.Spare> spares) throws IOException {
+    private RecoveredJournal truncateAndSync(
+            List<SegmentHeader> segments, JournalRecoveryScan scan, List<SpareSegmentPool.Spare> spares) throws IOException {
         // Newest first, so that a crash in between leaves no gap.
         for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
             String name = segments.get(index).fileName();
@@ -164,13 +164,13 @@ final class JournalRecovery {
                 disk,
                 scan.endSegment() + 1,
                 scan.endPosition());
-        return new RecoveredLog(
+        return new RecoveredJournal(
                 List.copyOf(segments.subList(0, scan.endSegment() + 1)),
                 file,
                 scan.endPosition(),
                 scan.endsWithCloseMarker(),
                 spares,
-                isWhole(SegmentReserve.PREPARED_FILE));
+                isWhole(DiskFullSegmentReserve.PREPARED_FILE));
     }
 
     /**
@@ -187,7 +187,7 @@ final class JournalRecovery {
         }
     }
 
-    private void clearTail(DiskFile file, SegmentHeader segment, RecoveryScan scan) throws IOException {
+    private void clearTail(DiskFile file, SegmentHeader segment, JournalRecoveryScan scan) throws IOException {
         long offset = scan.endPosition() - segment.basePosition();
         long length = scan.tornEnd() - scan.endPosition();
         if (length > 0) {

@@ -76,7 +76,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         private final JournalSegment segment;
         private final long end;
         private long position;
-        private RecordScanner scanner;
+        private JournalRecordScanner scanner;
         private DiskFile file;
 
         SegmentRecords(StorageDirectory disk, long journalId, JournalSegment segment, long firstRecord, long end) {
@@ -108,10 +108,10 @@ public record JournalSegment(String file, long basePosition, int length, long cr
          * @return false if there is none
          * @throws IOException if the segment was dropped or is damaged
          */
-        public boolean next(RecordView view) throws IOException {
+        public boolean next(JournalRecordView view) throws IOException {
             if (file == null) {
                 file = disk.openToRead(segment.file());
-                scanner = new RecordScanner(journalId);
+                scanner = new JournalRecordScanner(journalId);
                 scanner.open(file, SegmentHeader.basePosition(segment.file()));
             }
             while (position < end) {

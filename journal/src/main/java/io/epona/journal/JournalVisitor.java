@@ -1,19 +1,19 @@
 package io.epona.journal;
 
-/** Receives what a {@link JournalInspection} finds, in position order. A view is valid only during the call. */
+/** Receives what a {@link ReadOnlyJournalInspector} finds, in position order. A view is valid only during the call. */
 public interface JournalVisitor {
     /** A record of a complete group, which recovery would replay if nothing were damaged. */
-    void onRecord(RecordView view);
+    void onRecord(JournalRecordView view);
 
     /**
      * An internal batch record.
      *
      * @param syncedPosition everything before it was synced when the batch was written
      */
-    void onBatch(RecordView view, long syncedPosition);
+    void onBatch(JournalRecordView view, long syncedPosition);
 
     /** A range that had been durable is damaged. */
-    void onDamage(JournalDamage damage);
+    void onDamage(JournalDamagedRange damage);
 
     /**
      * A record that is lost because of the last reported damage.
@@ -21,5 +21,5 @@ public interface JournalVisitor {
      * @param isIntact true for a valid record of an incomplete group; false for the damaged record itself, whose
      *     content cannot be trusted
      */
-    void onLost(RecordView view, boolean isIntact);
+    void onLost(JournalRecordView view, boolean isIntact);
 }

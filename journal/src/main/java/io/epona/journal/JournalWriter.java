@@ -1,16 +1,16 @@
 package io.epona.journal;
 
 import io.epona.journal.disk.DiskFile;
-import io.epona.journal.segment.BatchSealer;
+import io.epona.journal.segment.JournalBatchChecksummer;
 import io.epona.journal.segment.JournalWriteBuffer;
-import io.epona.journal.segment.PublishedPositions;
-import io.epona.journal.segment.RecoveredLog;
+import io.epona.journal.segment.JournalGroupBoundaries;
+import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.DurationHistogram;
-import io.epona.journal.timing.FlightRecording;
+import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.journal.timing.JournalThreading;
-import io.epona.journal.timing.SegmentChangeEvent;
-import io.epona.journal.timing.SyncEvent;
+import io.epona.journal.timing.JournalSegmentRollEvent;
+import io.epona.journal.timing.JournalFsyncEvent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,14 +41,14 @@ final class JournalWriter implements Runnable {
 
     private final Thread thread = new Thread(this, "epona-journal-writer");
     private final ReentrantLock writing = new ReentrantLock();
-    private final SegmentPipeline pipeline;
+    private final SegmentFileMaintenanceThread pipeline;
     private final DurabilityListener listener;
     private final InstantSource clock;
     private final JournalThreading scheduling;
-    private final BatchSealer sealer;
+    private final JournalBatchChecksummer sealer;
     private final long journalId;
 
-    private final PublishedPositions published;
+    private final JournalGroupBoundaries published;
     /** The position up to which an fsync is required; may be slightly ahead of the published position. */
     private volatile long syncTarget;
 
@@ -80,8 +80,8 @@ final class JournalWriter implements Runnable {
 
     JournalWriter(
             JournalConfig config,
-            RecoveredLog log,
-            SegmentPipeline pipeline,
+            RecoveredJournal log,
+            SegmentFileMaintenanceThread pipeline,
             JournalWriteBuffer first,
             DurabilityListener listener,
             JournalThreading scheduling) {
@@ -90,7 +90,7 @@ final class JournalWriter implements Runnable {
         this.listener = listener;
         clock = config.clock();
         journalId = log.newest().journalId();
-        sealer = new BatchSealer(journalId);
+        sealer = new JournalBatchChecksummer(journalId);
         head = first;
         file = log.file();
         segmentBase = log.newest().basePosition();
@@ -99,7 +99,7 @@ final class JournalWriter implements Runnable {
         endPosition = writePosition;
         // An owner that exits without closing the journal is treated as having crashed.
         thread.setDaemon(true);
-        published = new PublishedPositions(writePosition);
+        published = new JournalGroupBoundaries(writePosition);
         syncTarget = writePosition;
         durablePosition = writePosition;
     }
@@ -286,7 +286,7 @@ final class JournalWriter implements Runnable {
     }
 
     private void doWork(long target) throws IOException {
-        SyncEvent event = FlightRecording.isOn() ? SyncEvent.begun() : null;
+        JournalFsyncEvent event = FlightRecorderDetector.isOn() ? JournalFsyncEvent.begun() : null;
         long startNs = scheduling.nanoTime();
         long start = durablePosition;
         boolean isSynced = isSyncDue(target);
@@ -345,7 +345,7 @@ final class JournalWriter implements Runnable {
 
     /** Rolls to the segment of the head buffer. */
     private void roll(boolean isSynced) throws IOException {
-        SegmentChangeEvent event = FlightRecording.isOn() ? SegmentChangeEvent.begun() : null;
+        JournalSegmentRollEvent event = FlightRecorderDetector.isOn() ? JournalSegmentRollEvent.begun() : null;
         if (isSynced) {
             pipeline.awaitBackgroundSyncs();
             file.force();

@@ -5,13 +5,13 @@ import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.JournalWriteBuffer;
-import io.epona.journal.segment.LogTailCache;
-import io.epona.journal.segment.RecordChecksum;
-import io.epona.journal.segment.RecordFormat;
-import io.epona.journal.segment.RecoveredLog;
-import io.epona.journal.segment.SegmentCatalog;
+import io.epona.journal.segment.JournalTailCache;
+import io.epona.journal.segment.JournalRecordChecksum;
+import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.journal.segment.RecoveredJournal;
+import io.epona.journal.segment.JournalSegmentCatalog;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentRecycler;
+import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.JournalThreading;
 import java.io.Closeable;
@@ -32,12 +32,12 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class SegmentJournal implements Journal {
     private final JournalConfig config;
-    private final LogTailCache hotTail;
-    private final SegmentCatalog catalog;
-    private final RecordAppender appender;
-    private final RecordReader reader;
+    private final JournalTailCache hotTail;
+    private final JournalSegmentCatalog catalog;
+    private final JournalRecordAppender appender;
+    private final JournalRecordReader reader;
     private final JournalWriter writer;
-    private final SegmentPipeline pipeline;
+    private final SegmentFileMaintenanceThread pipeline;
     private final StorageDirectory disk;
     private final long journalId;
     private final long syncLatencyNs;
@@ -50,7 +50,7 @@ public final class SegmentJournal implements Journal {
     private SegmentJournal(
             JournalConfig config,
             StorageDirectory disk,
-            RecoveredLog log,
+            RecoveredJournal log,
             Closeable lock,
             DurabilityListener listener,
             JournalThreading scheduling) {
@@ -59,8 +59,8 @@ public final class SegmentJournal implements Journal {
         this.disk = disk;
         this.lock = lock;
         journalId = log.newest().journalId();
-        hotTail = new LogTailCache(config.writeBufferLength(), config.hotTailLength(), config.saturationLength());
-        catalog = new SegmentCatalog(disk);
+        hotTail = new JournalTailCache(config.writeBufferLength(), config.hotTailLength(), config.saturationLength());
+        catalog = new JournalSegmentCatalog(disk);
         log.segments()
                 .forEach(segment -> catalog.add(
                         segment.basePosition(),
@@ -68,10 +68,10 @@ public final class SegmentJournal implements Journal {
                         segment.firstRecordPosition(),
                         segment.previousEnd(),
                         segment.createdMs()));
-        appender = new RecordAppender(config, hotTail, catalog, log.endPosition());
-        reader = new RecordReader(catalog, config.readCacheLength(), journalId);
+        appender = new JournalRecordAppender(config, hotTail, catalog, log.endPosition());
+        reader = new JournalRecordReader(catalog, config.readCacheLength(), journalId);
         syncLatencyNs = new FsyncLatencyProbe(disk).run(config.level());
-        pipeline = new SegmentPipeline(disk, config, log, scheduling);
+        pipeline = new SegmentFileMaintenanceThread(disk, config, log, scheduling);
         writer = new JournalWriter(config, log, pipeline, hotTail.newest(), listener, scheduling);
         pipeline.start(writer::wake);
         writer.start();
@@ -89,9 +89,9 @@ public final class SegmentJournal implements Journal {
      * @throws JournalCorruptException if durable data is damaged
      * @throws JournalOpenException if the directory is unusable or has an unknown format
      */
-    public static SegmentJournal open(JournalConfig config, RecoveryHandler onRecovered, DurabilityListener listener)
+    public static SegmentJournal open(JournalConfig config, JournalRecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
-        DirectoryLock lock = JournalLocks.acquire(config.directory());
+        DirectoryLock lock = JournalDirectoryLocks.acquire(config.directory());
         return open(
                 config,
                 new FileSystemDirectory(config.directory()),
@@ -106,13 +106,13 @@ public final class SegmentJournal implements Journal {
             JournalConfig config,
             StorageDirectory disk,
             Closeable lock,
-            RecoveryHandler onRecovered,
+            JournalRecoveryHandler onRecovered,
             DurabilityListener listener,
             JournalThreading scheduling)
             throws JournalOpenException {
         boolean isOpen = false;
         try {
-            RecoveredLog log = new JournalRecovery(disk, config, onRecovered).run();
+            RecoveredJournal log = new JournalRecovery(disk, config, onRecovered).run();
             SegmentJournal journal = new SegmentJournal(config, disk, log, lock, listener, scheduling);
             isOpen = true;
             return journal;
@@ -120,7 +120,7 @@ public final class SegmentJournal implements Journal {
             throw new JournalOpenException("journal cannot be recovered: directory=" + disk + " cause=" + e, e);
         } finally {
             if (!isOpen) {
-                JournalLocks.release(lock);
+                JournalDirectoryLocks.release(lock);
             }
         }
     }
@@ -128,8 +128,8 @@ public final class SegmentJournal implements Journal {
     @Override
     public MutableDirectBuffer claim(int type, int version, int length) {
         checkUsable();
-        checkRange("type", type, 1, RecordFormat.MAX_TYPE);
-        checkRange("version", version, 0, RecordFormat.MAX_VERSION);
+        checkRange("type", type, 1, JournalRecordFormat.MAX_TYPE);
+        checkRange("version", version, 0, JournalRecordFormat.MAX_VERSION);
         checkRange("length", length, 0, maxRecordLength());
         if (appender.isClaimed()) {
             throw new IllegalStateException("a record is claimed already: position=" + appender.appendPosition());
@@ -256,7 +256,7 @@ public final class SegmentJournal implements Journal {
     }
 
     /** For tests. */
-    SegmentPipeline pipeline() {
+    SegmentFileMaintenanceThread pipeline() {
         return pipeline;
     }
 
@@ -330,14 +330,14 @@ public final class SegmentJournal implements Journal {
     public void dropBefore(long position) {
         checkUsable();
         int count = catalog.countBefore(position);
-        List<SegmentRecycler.DroppedSegment> dropped = new ArrayList<>(count);
+        List<JournalSegmentRecycler.DroppedSegment> dropped = new ArrayList<>(count);
         long nowNs = scheduling.nanoTime();
         for (int i = 0; i < count; i++) {
             if (catalog.referenceCount(i) != 0) {
                 throw new IllegalStateException("segment is retained: segment="
                         + SegmentHeader.fileName(catalog.base(i)) + " references=" + catalog.referenceCount(i));
             }
-            dropped.add(new SegmentRecycler.DroppedSegment(
+            dropped.add(new JournalSegmentRecycler.DroppedSegment(
                     catalog.base(i), catalog.length(i), catalog.recordEnd(i), appendPosition(), nowNs));
         }
         if (count > 0) {
@@ -352,7 +352,7 @@ public final class SegmentJournal implements Journal {
             throw new IllegalArgumentException("range is outside the log: position=" + position + " limit=" + limit
                     + " oldestPosition=" + oldestPosition() + " appendPosition=" + appendPosition());
         }
-        return new LogCursor(catalog, hotTail, new RecordChecksum(journalId), writer::durablePosition, position, limit);
+        return new SegmentJournalCursor(catalog, hotTail, new JournalRecordChecksum(journalId), writer::durablePosition, position, limit);
     }
 
     @Override
@@ -417,7 +417,7 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
-    public void read(long position, RecordView view) {
+    public void read(long position, JournalRecordView view) {
         if (position < oldestPosition() || position >= appender.appendPosition()) {
             throw new IllegalArgumentException("position is outside the log: position=" + position + " oldestPosition="
                     + oldestPosition() + " appendPosition=" + appendPosition());
@@ -437,7 +437,7 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public int maxRecordLength() {
-        return RecordFormat.MAX_BODY_LENGTH;
+        return JournalRecordFormat.MAX_BODY_LENGTH;
     }
 
     /** Blocks until all is synced; further calls do nothing. */

@@ -1,7 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
 import org.agrona.MutableDirectBuffer;
 
@@ -33,16 +33,16 @@ public final class VolatileJournal implements Journal {
             throw new IllegalStateException("a record is claimed already: position=" + appendPosition);
         }
         if (type < 1
-                || type > RecordFormat.MAX_TYPE
+                || type > JournalRecordFormat.MAX_TYPE
                 || version < 0
-                || version > RecordFormat.MAX_VERSION
+                || version > JournalRecordFormat.MAX_VERSION
                 || length < 0
                 || length > maxRecordLength()) {
             throw new IllegalArgumentException(
                     "argument is out of range: type=" + type + " version=" + version + " length=" + length);
         }
         buffer.checkLimit(length);
-        claimedLength = RecordFormat.recordLength(length);
+        claimedLength = JournalRecordFormat.recordLength(length);
         return buffer;
     }
 
@@ -103,7 +103,7 @@ public final class VolatileJournal implements Journal {
 
     /** @throws IllegalStateException always: nothing is kept */
     @Override
-    public void read(long position, RecordView view) {
+    public void read(long position, JournalRecordView view) {
         throw new IllegalStateException("journal keeps nothing: position=" + position);
     }
 
@@ -132,7 +132,7 @@ public final class VolatileJournal implements Journal {
     /** The maximum record size: there are no segments. */
     @Override
     public int segmentLength() {
-        return RecordFormat.MAX_BODY_LENGTH;
+        return JournalRecordFormat.MAX_BODY_LENGTH;
     }
 
     /** The append position: there is nothing to drop. */
@@ -168,7 +168,7 @@ public final class VolatileJournal implements Journal {
     public JournalCursor cursor(long position, long limit) {
         return new JournalCursor() {
             @Override
-            public boolean next(RecordView view) {
+            public boolean next(JournalRecordView view) {
                 return false;
             }
 
@@ -204,7 +204,7 @@ public final class VolatileJournal implements Journal {
 
     @Override
     public int maxRecordLength() {
-        return RecordFormat.MAX_BODY_LENGTH;
+        return JournalRecordFormat.MAX_BODY_LENGTH;
     }
 
     @Override

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class CheckpointTest {
     private final List<ByteBuffer> written = new ArrayList<>();
 
     /** Reads a checkpoint if there is one, and the records that follow. */
-    private static final class Reading implements RecoveryHandler {
+    private static final class Reading implements JournalRecoveryHandler {
         private final List<ByteBuffer> blocks = new ArrayList<>();
         private final List<ExpectedRecord> records = new ArrayList<>();
         private final boolean isAccepting;
@@ -53,7 +53,7 @@ class CheckpointTest {
         }
 
         @Override
-        public void onRecord(RecordView view) {
+        public void onRecord(JournalRecordView view) {
             records.add(ExpectedRecord.of(view));
         }
     }
@@ -190,7 +190,7 @@ class CheckpointTest {
     @Test
     void shouldSurviveAFullDiskDuringACheckpoint() throws Exception {
         try (TestJournal test = writeJournal(10)) {
-            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             byte[] former = disk.content(CheckpointFormat.FILE);
             disk.limitTo(0);
 
@@ -263,7 +263,7 @@ class CheckpointTest {
         String name = SegmentHeader.fileName(0);
         byte[] content = lost.content(name);
         Arrays.fill(
-                content, (int) test.appended.get(2).position() - RecordFormat.BATCH_LENGTH, content.length, (byte) 0);
+                content, (int) test.appended.get(2).position() - JournalRecordFormat.BATCH_LENGTH, content.length, (byte) 0);
         lost.put(name, content);
 
         JournalCorruptException e = assertThrows(JournalCorruptException.class, () -> recover(lost, true));

@@ -3,7 +3,7 @@ package io.epona.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.RecoveredLog;
+import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.timing.JournalThreading;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,7 @@ class CrashPointTest {
         ModelStore found = new ModelStore(true);
         try {
             SimulatedDisk after = disk.afterCrash(crash);
-            RecoveredLog log =
+            RecoveredJournal log =
                     new JournalRecovery(after.copy(), TestJournal.config().build(), found).run();
             log.file().close();
             history.verify(log.endPosition(), confirmed, found.values);

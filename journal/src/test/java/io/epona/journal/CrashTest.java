@@ -3,7 +3,7 @@ package io.epona.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -95,7 +95,7 @@ class CrashTest {
                 recovered.size() >= durable.size(), "lost: durable=" + durable.size() + " found=" + recovered.size());
         if (!recovered.isEmpty()) {
             ExpectedRecord last = recovered.get(recovered.size() - 1);
-            long end = last.position() + RecordFormat.recordLength(last.body().capacity());
+            long end = last.position() + JournalRecordFormat.recordLength(last.body().capacity());
             assertTrue(groupEnds.contains(end), "part of a group: end=" + end);
         }
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class DocumentedDumpTest {
         writer.commit();
         test.close();
 
-        int end = (int) test.journal().appendPosition() + RecordFormat.BATCH_LENGTH;
+        int end = (int) test.journal().appendPosition() + JournalRecordFormat.BATCH_LENGTH;
         String document = Files.readString(DOCUMENT);
         assertHolds(document, dump(Arrays.copyOf(disk.content(name), end)));
         assertHolds(document, dump(disk.content(CheckpointFormat.FILE)));

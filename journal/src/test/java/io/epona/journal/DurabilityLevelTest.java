@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import org.junit.jupiter.api.Test;
 
 /** What is fsynced when flushes request different durability levels. */
@@ -14,7 +14,7 @@ class DurabilityLevelTest {
 
     private TestJournal open() throws Exception {
         TestJournal test = TestJournal.open(disk);
-        await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+        await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
         return test;
     }
 

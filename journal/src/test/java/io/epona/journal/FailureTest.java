@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class FailureTest {
     private TestJournal openWithOneDurableGroup() throws Exception {
         TestJournal journal = TestJournal.open(disk);
         // Wait until the spare segments are prepared, so that the injected error does not hit them.
-        await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "spare segments");
+        await(() -> journal.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "spare segments");
         journal.appendGroup(100);
         journal.flushAndAwait();
         return journal;
@@ -122,7 +122,7 @@ class FailureTest {
             assertFalse(e.isDamage());
             JournalCursor cursor =
                     journal.journal().cursor(position, journal.journal().appendPosition());
-            assertThrows(JournalFailedException.class, () -> cursor.next(new RecordView()));
+            assertThrows(JournalFailedException.class, () -> cursor.next(new JournalRecordView()));
 
             disk.forgetFailures();
             journal.appendGroup(10);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import org.junit.jupiter.api.Test;
 
 class FullDiskTest {
@@ -18,7 +18,7 @@ class FullDiskTest {
     private TestJournal openWithRoomFor(int segments) throws Exception {
         disk.limitTo((long) segments * SEGMENT_LENGTH + SEGMENT_LENGTH / 2);
         TestJournal test = TestJournal.open(disk);
-        await(() -> test.journal().pipeline().spareCount() == Math.min(SegmentReserve.COUNT, segments - 1), "reserve");
+        await(() -> test.journal().pipeline().spareCount() == Math.min(DiskFullSegmentReserve.COUNT, segments - 1), "reserve");
         return test;
     }
 
@@ -42,7 +42,7 @@ class FullDiskTest {
 
             test.journal().dropBefore(2 * SEGMENT_LENGTH);
 
-            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "spares from what was dropped");
+            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "spares from what was dropped");
             appendSegment(test);
             appendSegment(test);
             assertNull(test.heardFailure);
@@ -79,7 +79,7 @@ class FullDiskTest {
     void shouldNotReportAFullDiskWhileAnotherSegmentFits() throws Exception {
         disk.limitTo(4L * SEGMENT_LENGTH + SEGMENT_LENGTH / 8);
         try (TestJournal test = TestJournal.open(disk)) {
-            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             assertFalse(test.journal().isFull());
         }
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ class GoldenFormatTest {
             test.appendGroup(40_000);
             test.appendGroup(40_000);
             test.flushAndAwait();
-            Await.await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+            Await.await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             test.journal().dropBefore(SEGMENT_LENGTH);
             Await.await(() -> test.journal().pipeline().recycledSpareCount() == 1, "spare");
             for (int segment = 2; segment <= 3; segment++) {
@@ -107,7 +107,7 @@ class GoldenFormatTest {
         assertEquals(version, SegmentHeader.formatVersion(header));
         assertEquals(0, SegmentHeader.decode(header).formerBase());
         List<String> found = new ArrayList<>();
-        RecoveryHandler handler = new RecoveryHandler() {
+        JournalRecoveryHandler handler = new JournalRecoveryHandler() {
             @Override
             public boolean onCheckpoint(CheckpointReader reader) {
                 CheckpointBlock block = new CheckpointBlock();
@@ -118,7 +118,7 @@ class GoldenFormatTest {
             }
 
             @Override
-            public void onRecord(RecordView view) {
+            public void onRecord(JournalRecordView view) {
                 found.add(text(view.buffer(), view.offset(), view.length()));
             }
         };

@@ -1,8 +1,8 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.RecordFormat;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ public final class JournalBenchmark {
     private static final int MIB = 1024 * 1024;
     private static final int SYNC_COUNT = 4_000;
     private static final int STREAM_LENGTH = 512 * MIB;
-    private static final int RECORD_LENGTH = 1024 - RecordFormat.HEADER_LENGTH;
+    private static final int RECORD_LENGTH = 1024 - JournalRecordFormat.HEADER_LENGTH;
     private static final int APPENDERS = 64;
     private static final int SMALL_LENGTH = 256;
     private static final int SMALL_COUNT = 4_000_000;
@@ -85,7 +85,7 @@ public final class JournalBenchmark {
     private void single(boolean isHere) throws Exception {
         Thread waiter = Thread.currentThread();
         try (SegmentJournal journal = open(DurabilityLevel.FSYNC, 2, () -> LockSupport.unpark(waiter))) {
-            Await.await(() -> journal.pipeline().spareCount() == SegmentReserve.COUNT, "spare segments");
+            Await.await(() -> journal.pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "spare segments");
             Histogram histogram = new Histogram(3);
             for (int i = 0; i < SYNC_COUNT; i++) {
                 long startNs = System.nanoTime();
@@ -208,7 +208,7 @@ public final class JournalBenchmark {
         }
         long startNs = System.nanoTime();
         long[] length = new long[1];
-        SegmentJournal journal = open(DurabilityLevel.FSYNC, 2, () -> {}, new RecoveryHandler() {
+        SegmentJournal journal = open(DurabilityLevel.FSYNC, 2, () -> {}, new JournalRecoveryHandler() {
             @Override
             public boolean onCheckpoint(CheckpointReader reader) {
                 CheckpointBlock read = new CheckpointBlock();
@@ -220,7 +220,7 @@ public final class JournalBenchmark {
             }
 
             @Override
-            public void onRecord(RecordView view) {
+            public void onRecord(JournalRecordView view) {
                 // No records follow the checkpoint.
             }
         });
@@ -249,7 +249,7 @@ public final class JournalBenchmark {
     }
 
     private SegmentJournal open(
-            DurabilityLevel level, int spareSegments, Runnable onDurable, RecoveryHandler onRecovered)
+            DurabilityLevel level, int spareSegments, Runnable onDurable, JournalRecoveryHandler onRecovered)
             throws Exception {
         JournalConfig config = JournalConfig.builder(directory.resolve("journal"))
                 .level(level)

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -93,8 +93,8 @@ class JournalRecoveryTest {
     /** The padding that remains after a position, if that position is in a record's padding. */
     private long paddingAt(long position) {
         for (ExpectedRecord entry : entries) {
-            int length = RecordFormat.HEADER_LENGTH + entry.body().capacity();
-            long end = entry.position() + RecordFormat.recordLength(entry.body().capacity());
+            int length = JournalRecordFormat.HEADER_LENGTH + entry.body().capacity();
+            long end = entry.position() + JournalRecordFormat.recordLength(entry.body().capacity());
             if (position >= entry.position() + length && position < end) {
                 return end - position;
             }
@@ -172,7 +172,7 @@ class JournalRecoveryTest {
         SimulatedDisk written = writeSmallJournal(true);
         byte[] content = written.content(FIRST);
         long position = entries.get(1).position();
-        content[(int) position + RecordFormat.HEADER_LENGTH - 1] ^= 1;
+        content[(int) position + JournalRecordFormat.HEADER_LENGTH - 1] ^= 1;
         written.put(FIRST, content);
 
         JournalCorruptException e = assertThrows(JournalCorruptException.class, () -> TestJournal.recover(written));
@@ -253,7 +253,7 @@ class JournalRecoveryTest {
                 1,
                 torn.list().stream().filter(name -> name.endsWith(".set-aside")).count());
         // This record and its batch are as long as the damaged record, so the next record starts at its old position.
-        second.appendGroup(200 - RecordFormat.BATCH_LENGTH);
+        second.appendGroup(200 - JournalRecordFormat.BATCH_LENGTH);
         second.flushAndAwait();
         SimulatedDisk killed = torn.copy();
         second.close();
@@ -353,10 +353,10 @@ class JournalRecoveryTest {
         for (byte[] content : new byte[][] {{}, new byte[10], new byte[TestJournal.SEGMENT_LENGTH], garbage}) {
             SimulatedDisk torn = written.copy();
             torn.put(third, content);
-            torn.put(SegmentReserve.PREPARED_FILE, new byte[100_000]);
+            torn.put(DiskFullSegmentReserve.PREPARED_FILE, new byte[100_000]);
             assertOpensAndGoesOn(torn, entries, "length=" + content.length);
             assertTrue(torn.list().contains(third + ".set-aside"));
-            assertFalse(torn.list().contains(SegmentReserve.PREPARED_FILE));
+            assertFalse(torn.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
         }
     }
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ class LongRecordTest {
 
     /** The largest body that fits in a default-size segment together with the journal's closing batch. */
     private static final int ROOM =
-            SEGMENT_LENGTH - SegmentHeader.LENGTH - RecordFormat.BATCH_LENGTH - RecordFormat.HEADER_LENGTH;
+            SEGMENT_LENGTH - SegmentHeader.LENGTH - JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
@@ -31,7 +31,7 @@ class LongRecordTest {
 
     private static List<Integer> segmentLengths(SimulatedDisk disk) throws Exception {
         List<Integer> lengths = new ArrayList<>();
-        JournalInspection.open(disk).segments().forEach(segment -> lengths.add(segment.length()));
+        ReadOnlyJournalInspector.open(disk).segments().forEach(segment -> lengths.add(segment.length()));
         return lengths;
     }
 
@@ -58,7 +58,7 @@ class LongRecordTest {
             expected = journal.all();
         }
         assertEquals(expected, TestJournal.recover(disk));
-        assertTrue(JournalInspection.open(disk).read(new NoDamageListener()).isClosed());
+        assertTrue(ReadOnlyJournalInspector.open(disk).read(new NoDamageListener()).isClosed());
     }
 
     @Test
@@ -115,7 +115,7 @@ class LongRecordTest {
     @Test
     void shouldReportWhetherALargeRecordFits() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
-            await(() -> journal.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> journal.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             disk.limitTo(disk.usedSpace() + 5L * SEGMENT_LENGTH);
             assertTrue(journal.journal().hasRoomFor(ROOM));
             assertTrue(journal.journal().hasRoomFor(3 * SEGMENT_LENGTH));

@@ -1,7 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -12,7 +12,7 @@ import org.agrona.MutableDirectBuffer;
  * relocates live records out of the oldest segment, and writes checkpoints while it changes. A value's version
  * determines all of its bytes.
  */
-final class ModelStore implements RecoveryHandler {
+final class ModelStore implements JournalRecoveryHandler {
     static final int PUT = 1;
     static final int DELETE = 2;
     /** A put that relocates an unchanged value. */
@@ -24,7 +24,7 @@ final class ModelStore implements RecoveryHandler {
     final TreeMap<Long, Value> values = new TreeMap<>();
     boolean wasCheckpointRead;
     private final boolean isCheckpointWanted;
-    private final RecordView view = new RecordView();
+    private final JournalRecordView view = new JournalRecordView();
     private final NioBuffer block = NioBuffer.allocate(64 * ENTRY_LENGTH);
     private Journal journal;
     private CheckpointWriter checkpoint;
@@ -38,7 +38,7 @@ final class ModelStore implements RecoveryHandler {
         }
 
         private int recordLength() {
-            return RecordFormat.recordLength(bodyLength);
+            return JournalRecordFormat.recordLength(bodyLength);
         }
     }
 
@@ -176,7 +176,7 @@ final class ModelStore implements RecoveryHandler {
     }
 
     @Override
-    public void onRecord(RecordView record) {
+    public void onRecord(JournalRecordView record) {
         long id = record.buffer().getLong(record.offset());
         long version = record.buffer().getLong(record.offset() + Long.BYTES);
         if (record.type() == DELETE) {

@@ -2,8 +2,8 @@ package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.segment.RecordChecksum;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordChecksum;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -137,17 +137,17 @@ final class Mutation {
             crc.update(content, 20, headerLength - 20);
             bytes.putInt(16, (int) crc.getValue());
         }
-        RecordChecksum checksum = new RecordChecksum(journalId);
+        JournalRecordChecksum checksum = new JournalRecordChecksum(journalId);
         int at = SegmentHeader.LENGTH;
-        while (at + RecordFormat.HEADER_LENGTH <= content.length && bytes.getShort(at + 8) != 0) {
-            int bodyLength = bytes.getInt(at + RecordFormat.LENGTH_OFFSET);
-            if (bodyLength < 0 || bodyLength > content.length - at - RecordFormat.HEADER_LENGTH - 8) {
+        while (at + JournalRecordFormat.HEADER_LENGTH <= content.length && bytes.getShort(at + 8) != 0) {
+            int bodyLength = bytes.getInt(at + JournalRecordFormat.LENGTH_OFFSET);
+            if (bodyLength < 0 || bodyLength > content.length - at - JournalRecordFormat.HEADER_LENGTH - 8) {
                 break;
             }
-            int length = RecordFormat.recordLength(bodyLength);
+            int length = JournalRecordFormat.recordLength(bodyLength);
             int crc = checksum.compute(bytes, at, length, base + at);
             bytes.clear();
-            bytes.putInt(at + RecordFormat.CRC_OFFSET, crc);
+            bytes.putInt(at + JournalRecordFormat.CRC_OFFSET, crc);
             at += length;
         }
     }
@@ -173,7 +173,7 @@ final class Mutation {
     }
 
     /** Reads every byte it is given. */
-    private static final class Touching implements RecoveryHandler {
+    private static final class Touching implements JournalRecoveryHandler {
         private final Set<Integer> sums = new TreeSet<>();
 
         @Override
@@ -186,7 +186,7 @@ final class Mutation {
         }
 
         @Override
-        public void onRecord(RecordView view) {
+        public void onRecord(JournalRecordView view) {
             touch(view.buffer(), view.offset(), view.length());
         }
 

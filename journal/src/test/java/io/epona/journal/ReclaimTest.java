@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import java.io.IOException;
 import java.time.Instant;
@@ -37,7 +37,7 @@ class ReclaimTest {
 
     private static List<ExpectedRecord> walk(TestJournal journal, long position, long limit) {
         List<ExpectedRecord> found = new ArrayList<>();
-        RecordView view = new RecordView();
+        JournalRecordView view = new JournalRecordView();
         JournalCursor cursor = journal.journal().cursor(position, limit);
         while (cursor.next(view)) {
             found.add(ExpectedRecord.of(view));
@@ -158,11 +158,11 @@ class ReclaimTest {
     void shouldKeepTheConfiguredNumberOfSpareSegments(int spareSegments) throws Exception {
         JournalConfig config = TestJournal.config().spareSegments(spareSegments).build();
         // Recycled segments replace the preallocated spares, except the one already named as the next segment.
-        int expected = Math.max(SegmentReserve.COUNT, spareSegments == 0 ? 0 : spareSegments + 1);
+        int expected = Math.max(DiskFullSegmentReserve.COUNT, spareSegments == 0 ? 0 : spareSegments + 1);
         try (TestJournal test = TestJournal.open(disk, config)) {
             appendSegments(test, 5);
             test.flushAndAwait();
-            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             test.journal().dropBefore(4 * SEGMENT_LENGTH);
             await(() -> !exists(3 * SEGMENT_LENGTH), "drop");
             await(() -> test.journal().pipeline().recycledSpareCount() == spareSegments, "recycled spares");
@@ -195,8 +195,8 @@ class ReclaimTest {
                 test.appendGroup(round);
                 expected = test.all().stream().filter(e -> e.position() >= end).toList();
             }
-            JournalInspection inspection = JournalInspection.open(disk);
-            JournalEnd end = inspection.read(new NoDamageListener());
+            ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(disk);
+            JournalEndState end = inspection.read(new NoDamageListener());
             assertTrue(end.isClosed(), end::toString);
         }
         assertTrue(SegmentHeader.decode(header(newest())).isRecycled());
@@ -228,8 +228,8 @@ class ReclaimTest {
         byte[] content = torn.content(name);
         content[(int) (test.appended.get(0).position() % SEGMENT_LENGTH) + 40] ^= 1;
         torn.put(name, content);
-        JournalEnd end = JournalInspection.open(torn).read(new NoDamageListener());
-        int expected = RecordFormat.recordLength(300) + RecordFormat.recordLength(400);
+        JournalEndState end = ReadOnlyJournalInspector.open(torn).read(new NoDamageListener());
+        int expected = JournalRecordFormat.recordLength(300) + JournalRecordFormat.recordLength(400);
         assertEquals(expected, end.tornLength());
 
         assertEquals(recovered, TestJournal.recover(torn));
@@ -288,7 +288,7 @@ class ReclaimTest {
         try (TestJournal test = TestJournal.open(disk)) {
             appendSegments(test, 3);
             test.flushAndAwait();
-            await(() -> test.journal().pipeline().spareCount() == SegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             if (isDirectoryChange) {
                 disk.failNextDirectoryChange(new IOException("Input/output error"));
             } else {
@@ -335,7 +335,7 @@ class ReclaimTest {
             disk.open(SegmentHeader.fileName(0))
                     .write(start, java.nio.ByteBuffer.allocate((int) (SEGMENT_LENGTH - start)));
             JournalCursor cursor = test.journal().cursor(start, test.journal().appendPosition());
-            RecordView view = new RecordView();
+            JournalRecordView view = new JournalRecordView();
             assertThrows(JournalFailedException.class, () -> cursor.next(view));
 
             cursor.skipDamage();
@@ -361,7 +361,7 @@ class ReclaimTest {
             disk.open(SegmentHeader.fileName(0)).write(damaged.position() + 50, java.nio.ByteBuffer.allocate(8));
 
             JournalCursor cursor = test.journal().cursor(0, SEGMENT_LENGTH);
-            RecordView view = new RecordView();
+            JournalRecordView view = new JournalRecordView();
             assertTrue(cursor.next(view));
             JournalFailedException e = assertThrows(JournalFailedException.class, () -> cursor.next(view));
 

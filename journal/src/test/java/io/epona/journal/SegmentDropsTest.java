@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SegmentRecycler;
-import io.epona.journal.segment.SegmentReserve;
+import io.epona.journal.segment.JournalSegmentRecycler;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
@@ -23,8 +23,8 @@ class SegmentDropsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SpareSegmentPool pool = new SpareSegmentPool(List.of());
-    private final SegmentRecycler drops =
-            new SegmentRecycler(disk, SEGMENT_LENGTH, 1, pool, position -> {}, JournalThreading.THREADED);
+    private final JournalSegmentRecycler drops =
+            new JournalSegmentRecycler(disk, SEGMENT_LENGTH, 1, pool, position -> {}, JournalThreading.THREADED);
 
     @BeforeEach
     void drop() throws IOException {
@@ -36,7 +36,7 @@ class SegmentDropsTest {
     private void drop(int index, long atNs) throws IOException {
         long base = (long) index * SEGMENT_LENGTH;
         disk.open(SegmentHeader.fileName(base)).close();
-        drops.add(new SegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
+        drops.add(new JournalSegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
     }
 
     private long segmentCount() {
@@ -64,18 +64,18 @@ class SegmentDropsTest {
         drops.step(END, true);
 
         assertEquals(0, segmentCount());
-        assertEquals(SegmentReserve.COUNT, pool.recycledCount());
+        assertEquals(DiskFullSegmentReserve.COUNT, pool.recycledCount());
         assertFalse(drops.isWaiting());
     }
 
     @Test
     void shouldDeleteSegmentsNotRecycledInTime() throws IOException {
-        SegmentRecycler late =
-                new SegmentRecycler(disk, SEGMENT_LENGTH, 0, pool, position -> {}, JournalThreading.THREADED);
-        late.add(new SegmentRecycler.DroppedSegment(
+        JournalSegmentRecycler late =
+                new JournalSegmentRecycler(disk, SEGMENT_LENGTH, 0, pool, position -> {}, JournalThreading.THREADED);
+        late.add(new JournalSegmentRecycler.DroppedSegment(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
 
-        assertEquals(SegmentReserve.NOTHING_TO_DO, late.step(END, false));
+        assertEquals(DiskFullSegmentReserve.NOTHING_TO_DO, late.step(END, false));
 
         assertEquals(2, segmentCount());
     }
@@ -84,7 +84,7 @@ class SegmentDropsTest {
     void shouldKeepPinnedSegmentsUntilTheyAreReleased() {
         BooleanSupplier release = drops.pin();
 
-        assertEquals(SegmentReserve.RETRY_NS, drops.step(END, false));
+        assertEquals(DiskFullSegmentReserve.RETRY_NS, drops.step(END, false));
         drops.refill(END);
 
         assertEquals(3, segmentCount());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -223,7 +223,7 @@ class SegmentJournalTest {
             journal.flushAndAwait();
             for (int i = 0; i < 100; i++) {
                 ExpectedRecord entry = journal.appended.get(journal.appended.size() - 8);
-                RecordView view = new RecordView();
+                JournalRecordView view = new JournalRecordView();
                 journal.journal().read(entry.position(), view);
 
                 // Several copies, so that the source buffer is evicted in the meantime.
@@ -249,7 +249,7 @@ class SegmentJournalTest {
         try (TestJournal journal = TestJournal.open(disk)) {
             long position = entries.get(0).position();
             assertThrows(JournalFailedException.class, () -> journal.read(position + 8));
-            assertThrows(JournalFailedException.class, () -> journal.read(position - RecordFormat.BATCH_LENGTH));
+            assertThrows(JournalFailedException.class, () -> journal.read(position - JournalRecordFormat.BATCH_LENGTH));
             assertEquals(entries.get(1), journal.read(entries.get(1).position()));
         }
     }
@@ -289,7 +289,7 @@ class SegmentJournalTest {
     }
 
     private static long timestampMs(TestJournal journal, int index) {
-        RecordView view = new RecordView();
+        JournalRecordView view = new JournalRecordView();
         journal.journal().read(journal.appended.get(index).position(), view);
         return view.timestampMs();
     }

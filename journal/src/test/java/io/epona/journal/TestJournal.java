@@ -4,7 +4,7 @@ import static io.epona.journal.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.journal.disk.StorageDirectory;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.timing.JournalThreading;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     }
 
     long append(byte[] body, boolean endsGroup) {
-        int type = 1 + appended.size() % RecordFormat.MAX_TYPE;
+        int type = 1 + appended.size() % JournalRecordFormat.MAX_TYPE;
         int version = appended.size() % 7;
         MutableDirectBuffer buffer = journal.claim(type, version, body.length);
         buffer.putBytes(journal.claimOffset(), body);
@@ -99,7 +99,7 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     }
 
     ExpectedRecord read(long position) {
-        RecordView view = new RecordView();
+        JournalRecordView view = new JournalRecordView();
         journal.read(position, view);
         return ExpectedRecord.of(view);
     }

@@ -50,7 +50,7 @@ class VolatileJournalTest {
     void shouldNotReturnAnyRecords() {
         long position = append(1, true);
 
-        assertThrows(IllegalStateException.class, () -> journal.read(position, new RecordView()));
+        assertThrows(IllegalStateException.class, () -> journal.read(position, new JournalRecordView()));
     }
 
     @Test

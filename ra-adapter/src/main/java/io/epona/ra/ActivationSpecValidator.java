@@ -1,16 +1,16 @@
 package io.epona.ra;
 
-import static io.epona.ra.config.PropertyValues.CLUSTER;
-import static io.epona.ra.config.PropertyValues.DUPS_OK;
-import static io.epona.ra.config.PropertyValues.DURABLE;
-import static io.epona.ra.config.PropertyValues.QUEUE;
-import static io.epona.ra.config.PropertyValues.TOPIC;
-import static io.epona.ra.config.PropertyValues.contradiction;
-import static io.epona.ra.config.PropertyValues.is;
-import static io.epona.ra.config.PropertyValues.isEmpty;
+import static io.epona.ra.config.AdapterPropertyValues.CLUSTER;
+import static io.epona.ra.config.AdapterPropertyValues.DUPS_OK;
+import static io.epona.ra.config.AdapterPropertyValues.DURABLE;
+import static io.epona.ra.config.AdapterPropertyValues.QUEUE;
+import static io.epona.ra.config.AdapterPropertyValues.TOPIC;
+import static io.epona.ra.config.AdapterPropertyValues.contradiction;
+import static io.epona.ra.config.AdapterPropertyValues.is;
+import static io.epona.ra.config.AdapterPropertyValues.isEmpty;
 
 import io.epona.protocol.SpellingSuggestion;
-import io.epona.ra.inbound.MdbDeclaration;
+import io.epona.ra.inbound.MdbMetadata;
 import jakarta.resource.spi.InvalidPropertyException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -52,16 +52,16 @@ final class ActivationSpecValidator {
     }
 
     /** Servers drop the properties that the spec has no setter for, so a typo would otherwise go unnoticed. */
-    static void checkDeclared(MdbDeclaration bean, EponaActivationSpec spec) throws InvalidPropertyException {
+    static void checkDeclared(MdbMetadata bean, EponaActivationSpec spec) throws InvalidPropertyException {
         List<String> known = names();
         for (String name : bean.properties()) {
-            if (!known.contains(name) && !IgnoredVendorProperties.isIgnored(name) && !isSetIgnoringCase(spec, name)) {
+            if (!known.contains(name) && !IgnoredActivationProperties.isIgnored(name) && !isSetIgnoringCase(spec, name)) {
                 throw new InvalidPropertyException("no such activation property: property=" + name + " nearest="
                         + SpellingSuggestion.closest(name, known.stream()));
             }
         }
         List<String> ignored = bean.properties().stream()
-                .filter(IgnoredVendorProperties::isIgnored)
+                .filter(IgnoredActivationProperties::isIgnored)
                 .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(

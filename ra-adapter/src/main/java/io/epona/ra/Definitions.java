@@ -4,7 +4,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.ra.config.ConnectionParameters;
-import io.epona.ra.config.PropertyValues;
+import io.epona.ra.config.AdapterPropertyValues;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -31,13 +31,13 @@ public final class Definitions {
         }
         warnOfProperties(definition);
         String type = text(definition, "interfaceName");
-        if (PropertyValues.is(type, PropertyValues.QUEUE)) {
+        if (AdapterPropertyValues.is(type, AdapterPropertyValues.QUEUE)) {
             return new EponaQueue(name);
-        } else if (PropertyValues.is(type, PropertyValues.TOPIC)) {
+        } else if (AdapterPropertyValues.is(type, AdapterPropertyValues.TOPIC)) {
             return new EponaTopic(name);
         }
-        throw new IllegalArgumentException("interfaceName must be " + PropertyValues.QUEUE + " or "
-                + PropertyValues.TOPIC + ": name=" + definition.get("jndiName") + " interfaceName=" + type);
+        throw new IllegalArgumentException("interfaceName must be " + AdapterPropertyValues.QUEUE + " or "
+                + AdapterPropertyValues.TOPIC + ": name=" + definition.get("jndiName") + " interfaceName=" + type);
     }
 
     /** The JNDI name, qualified as far as its scope requires, so that two applications do not share a private queue. */

@@ -3,7 +3,7 @@ package io.epona.ra;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.ConnectionParametersSource;
-import io.epona.ra.config.PropertyValues;
+import io.epona.ra.config.AdapterPropertyValues;
 import io.epona.ra.inbound.MdbDestination;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;
@@ -88,7 +88,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     /** Resolves {@code connectionFactoryLookup}, if it is set. */
     void lookUpFactory() throws NamingException, InvalidPropertyException {
-        if (PropertyValues.isEmpty(connectionFactoryLookup)) {
+        if (AdapterPropertyValues.isEmpty(connectionFactoryLookup)) {
             return;
         }
         Object found = MdbDestination.lookUp("connection factory", connectionFactoryLookup);
@@ -116,18 +116,18 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
 
     /** The client id of the bean's connection, or null. */
     String connectionClientId() {
-        return PropertyValues.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
+        return AdapterPropertyValues.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
     }
 
     /** A client id is exclusive, so among servers it can only qualify the subscription's name, as it does in Artemis. */
     String subscriptionNameOr(String beanName) {
-        String name = PropertyValues.isEmpty(subscriptionName) ? beanName : subscriptionName;
-        return isSharedAmongServers() && !PropertyValues.isEmpty(clientId) ? clientId + "." + name : name;
+        String name = AdapterPropertyValues.isEmpty(subscriptionName) ? beanName : subscriptionName;
+        return isSharedAmongServers() && !AdapterPropertyValues.isEmpty(clientId) ? clientId + "." + name : name;
     }
 
     private boolean isSharedAmongServers() {
-        return Boolean.TRUE.equals(shareSubscriptions) && !PropertyValues.isEmpty(subscriptionName)
-                || PropertyValues.is(subscriptionScope, PropertyValues.CLUSTER);
+        return Boolean.TRUE.equals(shareSubscriptions) && !AdapterPropertyValues.isEmpty(subscriptionName)
+                || AdapterPropertyValues.is(subscriptionScope, AdapterPropertyValues.CLUSTER);
     }
 
     boolean isShared() {
@@ -135,7 +135,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     boolean isDurable() {
-        return PropertyValues.is(subscriptionDurability, PropertyValues.DURABLE);
+        return AdapterPropertyValues.is(subscriptionDurability, AdapterPropertyValues.DURABLE);
     }
 
     /** Other providers' ways to share a subscription are ignored for a queue, as they are there. */
@@ -144,7 +144,7 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
     }
 
     boolean isTopic() {
-        return PropertyValues.is(destinationType, PropertyValues.TOPIC);
+        return AdapterPropertyValues.is(destinationType, AdapterPropertyValues.TOPIC);
     }
 
     /** The JNDI name of the queue or topic or, if none is bound there, its name at the broker. */

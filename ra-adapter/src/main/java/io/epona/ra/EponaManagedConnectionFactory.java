@@ -2,11 +2,11 @@ package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
 import io.epona.ra.config.ConnectionParameters;
-import io.epona.ra.config.PropertyValues;
+import io.epona.ra.config.AdapterPropertyValues;
 import io.epona.ra.outbound.EponaManagedConnection;
 import io.epona.ra.outbound.PooledConnectionMetaData;
 import io.epona.ra.outbound.PooledConnectionName;
-import io.epona.ra.outbound.UnpooledConnections;
+import io.epona.ra.outbound.UnpooledConnectionAllocator;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.resource.ResourceException;
@@ -139,7 +139,7 @@ public final class EponaManagedConnectionFactory
     @Override
     public Object createConnectionFactory() throws ResourceException {
         checkParameters();
-        return new ServerConnectionFactory(this, new UnpooledConnections());
+        return new ServerConnectionFactory(this, new UnpooledConnectionAllocator());
     }
 
     private void checkParameters() throws InvalidPropertyException {
@@ -193,7 +193,7 @@ public final class EponaManagedConnectionFactory
             return account.withClientId(null);
         }
         String id = clientIdOf(request);
-        return PropertyValues.isEmpty(id) ? account : account.withClientId(id);
+        return AdapterPropertyValues.isEmpty(id) ? account : account.withClientId(id);
     }
 
     String clientIdOf(ConnectionRequestInfo request) {

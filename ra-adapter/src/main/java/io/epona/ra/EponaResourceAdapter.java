@@ -3,10 +3,10 @@ package io.epona.ra;
 import io.epona.jms.EponaRuntime;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.ConnectionParametersSource;
-import io.epona.ra.inbound.ActivationConfig;
-import io.epona.ra.inbound.DeliveryFailureLog;
-import io.epona.ra.inbound.EndpointActivation;
-import io.epona.ra.inbound.MdbDeclaration;
+import io.epona.ra.inbound.MdbActivationConfig;
+import io.epona.ra.inbound.MdbDeliveryFailureLog;
+import io.epona.ra.inbound.MdbEndpointActivation;
+import io.epona.ra.inbound.MdbMetadata;
 import io.epona.ra.recovery.MdbXaResourceFactory;
 import io.epona.ra.recovery.XaRecoveryConnections;
 import jakarta.jms.JMSException;
@@ -43,7 +43,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
     private String userName;
     private String password;
     private volatile TransactionSynchronizationRegistry transactions;
-    private final Map<ActivationKey, EndpointActivation> beans = new ConcurrentHashMap<>();
+    private final Map<ActivationKey, MdbEndpointActivation> beans = new ConcurrentHashMap<>();
     /**
      * Closes connections that the server leaks: WildFly's recovery may open one during undeployment and never close it.
      */
@@ -51,7 +51,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
 
     private final MdbXaResourceFactory beanResources = new MdbXaResourceFactory();
     private final XaRecoveryConnections recovery = new XaRecoveryConnections(runtime);
-    private final DeliveryFailureLog recoveryFaults = new DeliveryFailureLog("any");
+    private final MdbDeliveryFailureLog recoveryFaults = new MdbDeliveryFailureLog("any");
 
     /** The pair by which the server identifies an activation. */
     private record ActivationKey(MessageEndpointFactory endpoints, ActivationSpec spec) {}
@@ -112,7 +112,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
 
     @Override
     public void stop() {
-        beans.values().forEach(EndpointActivation::stop);
+        beans.values().forEach(MdbEndpointActivation::stop);
         beans.clear();
         recovery.close();
         transactions = null;
@@ -129,11 +129,11 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
         if (!(spec instanceof EponaActivationSpec own)) {
             throw new NotSupportedException("activation spec is not Epona's: class=" + spec);
         }
-        MdbDeclaration declared = MdbDeclaration.of(endpoints);
+        MdbMetadata declared = MdbMetadata.of(endpoints);
         ActivationSpecValidator.checkDeclared(declared, own);
         own.validate();
-        ActivationConfig config = new ActivationSpecConfig(own, this);
-        EndpointActivation bean = new EndpointActivation(runtime, beanResources, endpoints, config, declared);
+        MdbActivationConfig config = new ActivationSpecAdapter(own, this);
+        MdbEndpointActivation bean = new MdbEndpointActivation(runtime, beanResources, endpoints, config, declared);
         bean.resolve();
         beans.put(new ActivationKey(endpoints, own), bean);
         bean.start();
@@ -142,7 +142,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
     /** Blocks until the bean's deliveries in progress have completed. */
     @Override
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
-        EndpointActivation bean = beans.remove(new ActivationKey(endpoints, spec));
+        MdbEndpointActivation bean = beans.remove(new ActivationKey(endpoints, spec));
         if (bean != null) {
             bean.stop();
         }

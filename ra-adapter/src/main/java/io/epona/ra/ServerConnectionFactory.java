@@ -2,9 +2,9 @@ package io.epona.ra;
 
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.ConnectionParametersSource;
-import io.epona.ra.outbound.ConnectionHandle;
+import io.epona.ra.outbound.PooledConnectionHandle;
 import io.epona.ra.outbound.PooledConnectionSource;
-import io.epona.ra.outbound.SessionDomain;
+import io.epona.ra.outbound.SessionMessagingDomain;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
@@ -76,8 +76,8 @@ public final class ServerConnectionFactory
         return parameters().localFactory(factory.runtime());
     }
 
-    private ConnectionHandle connection(SignOn signOn, SessionDomain kind) {
-        return new ConnectionHandle(source, signOn, kind, factory.clientIdOf(signOn));
+    private PooledConnectionHandle connection(SignOn signOn, SessionMessagingDomain kind) {
+        return new PooledConnectionHandle(source, signOn, kind, factory.clientIdOf(signOn));
     }
 
     @Override
@@ -94,62 +94,62 @@ public final class ServerConnectionFactory
 
     @Override
     public Connection createConnection() {
-        return connection(defaults, SessionDomain.ANY);
+        return connection(defaults, SessionMessagingDomain.ANY);
     }
 
     @Override
     public Connection createConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), SessionDomain.ANY);
+        return connection(check(userName, password), SessionMessagingDomain.ANY);
     }
 
     @Override
     public QueueConnection createQueueConnection() {
-        return connection(defaults, SessionDomain.QUEUES);
+        return connection(defaults, SessionMessagingDomain.QUEUES);
     }
 
     @Override
     public QueueConnection createQueueConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), SessionDomain.QUEUES);
+        return connection(check(userName, password), SessionMessagingDomain.QUEUES);
     }
 
     @Override
     public TopicConnection createTopicConnection() {
-        return connection(defaults, SessionDomain.TOPICS);
+        return connection(defaults, SessionMessagingDomain.TOPICS);
     }
 
     @Override
     public TopicConnection createTopicConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), SessionDomain.TOPICS);
+        return connection(check(userName, password), SessionMessagingDomain.TOPICS);
     }
 
     @Override
     public XAConnection createXAConnection() {
-        return connection(defaults, SessionDomain.ANY);
+        return connection(defaults, SessionMessagingDomain.ANY);
     }
 
     @Override
     public XAConnection createXAConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), SessionDomain.ANY);
+        return connection(check(userName, password), SessionMessagingDomain.ANY);
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection() {
-        return connection(defaults, SessionDomain.QUEUES);
+        return connection(defaults, SessionMessagingDomain.QUEUES);
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), SessionDomain.QUEUES);
+        return connection(check(userName, password), SessionMessagingDomain.QUEUES);
     }
 
     @Override
     public XATopicConnection createXATopicConnection() {
-        return connection(defaults, SessionDomain.TOPICS);
+        return connection(defaults, SessionMessagingDomain.TOPICS);
     }
 
     @Override
     public XATopicConnection createXATopicConnection(String userName, String password) throws JMSException {
-        return connection(check(userName, password), SessionDomain.TOPICS);
+        return connection(check(userName, password), SessionMessagingDomain.TOPICS);
     }
 
     @Override
@@ -159,7 +159,7 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(int sessionMode) {
-        return connection(defaults, SessionDomain.ANY).asContext(sessionMode);
+        return connection(defaults, SessionMessagingDomain.ANY).asContext(sessionMode);
     }
 
     @Override
@@ -169,18 +169,18 @@ public final class ServerConnectionFactory
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return connection(defaults.withUser(userName, password), SessionDomain.ANY)
+        return connection(defaults.withUser(userName, password), SessionMessagingDomain.ANY)
                 .asContext(sessionMode);
     }
 
     @Override
     public XAJMSContext createXAContext() {
-        return connection(defaults, SessionDomain.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
+        return connection(defaults, SessionMessagingDomain.ANY).asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     @Override
     public XAJMSContext createXAContext(String userName, String password) {
-        return connection(defaults.withUser(userName, password), SessionDomain.ANY)
+        return connection(defaults.withUser(userName, password), SessionMessagingDomain.ANY)
                 .asContext(JMSContext.AUTO_ACKNOWLEDGE);
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.ra.inbound.MdbDeclaration;
+import io.epona.ra.inbound.MdbMetadata;
 import jakarta.ejb.ActivationConfigProperty;
 import jakarta.ejb.MessageDriven;
 import jakarta.jms.Message;
@@ -113,7 +113,7 @@ class ActivationSpecValidatorTest {
     private void checkDeclared(Class<?> type) throws InvalidPropertyException {
         FakeEndpointFactory bean = new FakeEndpointFactory(null, 1, message -> {});
         bean.declare(type, "test");
-        ActivationSpecValidator.checkDeclared(MdbDeclaration.of(bean), spec);
+        ActivationSpecValidator.checkDeclared(MdbMetadata.of(bean), spec);
     }
 
     @MessageDriven(

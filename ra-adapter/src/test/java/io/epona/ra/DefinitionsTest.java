@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.ra.config.ConnectionParameters;
-import io.epona.ra.outbound.UnpooledConnections;
+import io.epona.ra.outbound.UnpooledConnectionAllocator;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -68,7 +68,7 @@ class DefinitionsTest {
         try {
             FakeServerJndi.bind("java:comp/InAppClientContainer", true);
 
-            Object created = factory.createConnectionFactory(new UnpooledConnections());
+            Object created = factory.createConnectionFactory(new UnpooledConnectionAllocator());
 
             assertEquals(configured.getUrl() + "?clientId=desk", ((EponaConnectionFactory) created).getUrl());
         } finally {

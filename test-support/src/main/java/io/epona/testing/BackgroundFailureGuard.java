@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Fails the running test if any thread dies of an exception, or if {@link LogFailureDetector} sees a failure in a log. A failure between
+ * Fails the running test if any thread dies of an exception, or if {@link TestLogFailureDetector} sees a failure in a log. A failure between
  * two tests is charged to the next one, or to the class. Thread-safe.
  */
 public final class BackgroundFailureGuard implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
@@ -30,7 +30,7 @@ public final class BackgroundFailureGuard implements BeforeAllCallback, AfterEac
     public void beforeAll(ExtensionContext context) {
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, cause) -> FAILURES.offer(new Failure(thread.getName(), cause)));
-        LogFailureDetector.install();
+        TestLogFailureDetector.install();
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Halts a test JVM that outlives {@code epona.test.forkTimeout}, after a {@link HangReport}. This covers what no test timeout
+ * Halts a test JVM that outlives {@code epona.test.forkTimeout}, after a {@link TestHangReport}. This covers what no test timeout
  * does: static initializers, argument sources, extensions and shutdown hooks. However the JVM exits, its children are killed.
  */
 public final class ForkDeadline implements TestExecutionListener {
@@ -25,18 +25,18 @@ public final class ForkDeadline implements TestExecutionListener {
             return;
         }
         isArmed = true;
-        Runtime.getRuntime().addShutdownHook(new Thread(ChildProcesses::kill, "kill-children"));
+        Runtime.getRuntime().addShutdownHook(new Thread(TestChildProcesses::kill, "kill-children"));
         plan.getConfigurationParameters().get(TIMEOUT, TimeoutGuard::parse).ifPresent(ForkDeadline::arm);
     }
 
     private static void arm(Duration timeout) {
-        Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("fork-deadline"))
+        Executors.newSingleThreadScheduledExecutor(TestDaemonThreads.named("fork-deadline"))
                 .schedule(() -> halt(timeout), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static void halt(Duration timeout) {
         try {
-            HangReport.dumpAndKill("test JVM, which is halted: " + TIMEOUT + "=" + timeout.toSeconds() + "s");
+            TestHangReport.dumpAndKill("test JVM, which is halted: " + TIMEOUT + "=" + timeout.toSeconds() + "s");
         } finally {
             Runtime.getRuntime().halt(EXIT_CODE);
         }

@@ -19,7 +19,7 @@ public final class ProgressListener implements TestExecutionListener {
     private static final long REMINDER_S = 60;
 
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("test-progress"));
+            Executors.newSingleThreadScheduledExecutor(TestDaemonThreads.named("test-progress"));
 
     private boolean isStarted;
     /** The top-level class that runs, or null. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.PreInterruptContext;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
- * Writes a {@link HangReport} when a test times out. JUnit times test and life-cycle methods; this applies the same default to
+ * Writes a {@link TestHangReport} when a test times out. JUnit times test and life-cycle methods; this applies the same default to
  * constructors and dynamic tests, which JUnit leaves out.
  */
 public final class TimeoutGuard implements PreInterruptCallback, InvocationInterceptor {
@@ -27,7 +27,7 @@ public final class TimeoutGuard implements PreInterruptCallback, InvocationInter
 
     @Override
     public void beforeThreadInterrupt(PreInterruptContext interrupt, ExtensionContext context) {
-        HangReport.dumpAndKill(describe(context));
+        TestHangReport.dumpAndKill(describe(context));
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class TimeoutGuard implements PreInterruptCallback, InvocationInter
                 .orElseThrow());
         // JUnit asks for the message on a timeout only, and before it interrupts the thread.
         return assertTimeoutPreemptively(timeout, invocation::proceed, () -> {
-            HangReport.dumpAndKill(describe(context));
+            TestHangReport.dumpAndKill(describe(context));
             return context.getDisplayName();
         });
     }

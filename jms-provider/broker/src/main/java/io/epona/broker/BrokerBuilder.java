@@ -1,8 +1,8 @@
 package io.epona.broker;
 
 import io.epona.broker.BrokerStartException.Reason;
-import io.epona.broker.replica.Replica;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.replica.LeaderFollowerStateMachine;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -11,7 +11,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.tls.ServerTls;
-import io.epona.protocol.transport.NettyThreadLocals;
+import io.epona.protocol.transport.NettyThreadLocalCleaner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,14 +35,14 @@ public final class BrokerBuilder {
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
     private Limits limits = Limits.defaults();
     private Budgets budgets;
-    private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
+    private int resumeGraceMs = BrokerCoreSettings.DEFAULT_GRACE_MS;
     private Path users;
     private Path rights;
     private Boolean isAnonymousAllowed;
-    private CoreSettings.XaSettings transactions = CoreSettings.XaSettings.DEFAULT;
+    private BrokerCoreSettings.XaSettings transactions = BrokerCoreSettings.XaSettings.DEFAULT;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
-    private Replica replica;
+    private LeaderFollowerStateMachine replica;
 
     BrokerBuilder() {}
 
@@ -100,11 +100,11 @@ public final class BrokerBuilder {
      * @throws BrokerStartException if the broker cannot start; its resources have then been released
      */
     public EponaBroker start() throws BrokerStartException {
-        boolean isBare = NettyThreadLocals.areNone();
+        boolean isBare = NettyThreadLocalCleaner.areNone();
         try {
             return startChecked();
         } finally {
-            NettyThreadLocals.clear(isBare);
+            NettyThreadLocalCleaner.clear(isBare);
         }
     }
 
@@ -249,7 +249,7 @@ public final class BrokerBuilder {
      * request another timeout. The default is five minutes.
      */
     public BrokerBuilder transactionTimeout(Duration timeout) {
-        transactions = new CoreSettings.XaSettings(timeout.toMillis(), transactions.outcomeRetentionMs());
+        transactions = new BrokerCoreSettings.XaSettings(timeout.toMillis(), transactions.outcomeRetentionMs());
         return this;
     }
 
@@ -258,11 +258,11 @@ public final class BrokerBuilder {
      * hour. The record of a lost client's sends and commits is retained equally long, but for at least two minutes.
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
-        transactions = new CoreSettings.XaSettings(transactions.timeoutMs(), retention.toMillis());
+        transactions = new BrokerCoreSettings.XaSettings(transactions.timeoutMs(), retention.toMillis());
         return this;
     }
 
-    CoreSettings.XaSettings transactions() {
+    BrokerCoreSettings.XaSettings transactions() {
         return transactions;
     }
 
@@ -298,13 +298,13 @@ public final class BrokerBuilder {
     }
 
     /** Makes the broker serve only while this node is the cluster's leader. Starting blocks until then. */
-    BrokerBuilder replica(Replica node) {
+    BrokerBuilder replica(LeaderFollowerStateMachine node) {
         replica = node;
         return this;
     }
 
     /** Returns null for a single broker. */
-    Replica replica() {
+    LeaderFollowerStateMachine replica() {
         return replica;
     }
 

@@ -3,7 +3,7 @@ package io.epona.broker;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.Place;
-import io.epona.broker.replica.Replica;
+import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.users.Users;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -21,8 +21,8 @@ public final class BrokerNode implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerNode.class);
 
     private final BrokerBuilder settings;
-    private final Replica replica;
-    private final NodeUsers users;
+    private final LeaderFollowerStateMachine replica;
+    private final FollowerAccessControl users;
     private final Consumer<EponaBroker> onServing;
     private final CountDownLatch end = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "epona-node");
@@ -30,10 +30,10 @@ public final class BrokerNode implements AutoCloseable {
     private boolean isClosed;
     private volatile Throwable failure;
 
-    private BrokerNode(BrokerBuilder settings, Replica replica, Consumer<EponaBroker> onServing) {
+    private BrokerNode(BrokerBuilder settings, LeaderFollowerStateMachine replica, Consumer<EponaBroker> onServing) {
         this.settings = settings.replica(replica);
         this.replica = replica;
-        this.users = new NodeUsers(settings);
+        this.users = new FollowerAccessControl(settings);
         this.onServing = onServing;
     }
 
@@ -45,7 +45,7 @@ public final class BrokerNode implements AutoCloseable {
      * @param onServing receives the broker each time this node starts serving as leader
      */
     public static BrokerNode start(BrokerBuilder settings, Agreement agreement, Consumer<EponaBroker> onServing) {
-        BrokerNode node = new BrokerNode(settings, new Replica(agreement, settings.scrubRate()), onServing);
+        BrokerNode node = new BrokerNode(settings, new LeaderFollowerStateMachine(agreement, settings.scrubRate()), onServing);
         node.thread.start();
         return node;
     }

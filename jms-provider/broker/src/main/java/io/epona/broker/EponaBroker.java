@@ -3,10 +3,10 @@ package io.epona.broker;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.LeadershipLostException;
-import io.epona.broker.replica.ResyncFile;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.Budgets;
-import io.epona.broker.store.UnsupportedFormatException;
+import io.epona.broker.store.UnsupportedJournalFormatException;
 import io.epona.broker.transport.BrokerTransport;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
@@ -14,14 +14,14 @@ import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.RecoveryHandler;
+import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
-import io.epona.protocol.transport.NettyThreadLocals;
+import io.epona.protocol.transport.NettyThreadLocalCleaner;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ public final class EponaBroker implements AutoCloseable {
 
     private volatile Journal journal;
     /** Null if there is no users file. */
-    private volatile AccessFileReloader access;
+    private volatile UsersAndPermissionsReloader access;
 
     private int port;
     /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
@@ -101,7 +101,7 @@ public final class EponaBroker implements AutoCloseable {
                     settings.durability().label());
         }
         access = openAccess();
-        CoreSettings coreSettings = coreSettings();
+        BrokerCoreSettings coreSettings = coreSettings();
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
             if (settings.isDurable()) {
@@ -125,7 +125,7 @@ public final class EponaBroker implements AutoCloseable {
             throw new BrokerStartException(Reason.JOURNAL_DAMAGED, e.getMessage() + REPAIR_ADVICE, e);
         } catch (JournalOpenException e) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, e.getMessage(), e);
-        } catch (UnsupportedFormatException e) {
+        } catch (UnsupportedJournalFormatException e) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE, e.getMessage() + " directory=" + settings.directory(), e);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -144,8 +144,8 @@ public final class EponaBroker implements AutoCloseable {
         listen(tls);
     }
 
-    private CoreSettings coreSettings() {
-        return new CoreSettings(
+    private BrokerCoreSettings coreSettings() {
+        return new BrokerCoreSettings(
                 settings.limits(),
                 settings.resumeGraceMs(),
                 settings.isDurable(),
@@ -153,14 +153,14 @@ public final class EponaBroker implements AutoCloseable {
                 settings.destinations(),
                 users(),
                 settings.transactions(),
-                settings.replica() == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
+                settings.replica() == null ? BrokerCoreSettings.MAX_HEARTBEAT_MS : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
                 budgets.heap());
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
         Path directory = settings.directory();
-        if (settings.isDurable() && settings.replica() == null && ResyncFile.isOfClusterNode(directory)) {
+        if (settings.isDurable() && settings.replica() == null && ResyncJournalFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
                     "this is the directory of a cluster node; start it with cluster.members, or convert it with"
@@ -191,7 +191,7 @@ public final class EponaBroker implements AutoCloseable {
                 && !address.getAddress().isLoopbackAddress();
     }
 
-    private AccessFileReloader openAccess() throws BrokerStartException {
+    private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
         Optional<Path> file = settings.users();
         if (file.isEmpty()) {
             if (settings.anonymous().equals(Optional.of(false))) {
@@ -206,11 +206,11 @@ public final class EponaBroker implements AutoCloseable {
             return null;
         }
         try {
-            AccessFiles files = new AccessFiles(
+            UserAndPermissionFiles files = new UserAndPermissionFiles(
                     file.get(),
                     settings.rights().orElse(null),
                     settings.anonymous().orElse(false));
-            return new AccessFileReloader(files, transport);
+            return new UsersAndPermissionsReloader(files, transport);
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
         }
@@ -222,7 +222,7 @@ public final class EponaBroker implements AutoCloseable {
                 : settings.replica().clock();
     }
 
-    private Journal openJournal(RecoveryHandler onRecovered) throws JournalOpenException {
+    private Journal openJournal(JournalRecoveryHandler onRecovered) throws JournalOpenException {
         if (settings.replica() != null) {
             journal = settings.replica().open(settings.journalConfig(), onRecovered, transport);
             if (isClosed.get()) {
@@ -317,7 +317,7 @@ public final class EponaBroker implements AutoCloseable {
         if (access == null) {
             throw new IllegalStateException("nothing to reload: broker has no users file");
         }
-        String problem = access.reload(AccessFileReloader.BY_PROCESS);
+        String problem = access.reload(UsersAndPermissionsReloader.BY_PROCESS);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
@@ -374,14 +374,14 @@ public final class EponaBroker implements AutoCloseable {
     /** Closes all connections, makes all data durable and releases the data directory. Idempotent. */
     @Override
     public void close() {
-        boolean isBare = NettyThreadLocals.areNone();
+        boolean isBare = NettyThreadLocalCleaner.areNone();
         try {
             stop(ErrorCode.BROKER_CLOSING, "the broker is being stopped");
             end.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            NettyThreadLocals.clear(isBare);
+            NettyThreadLocalCleaner.clear(isBare);
         }
     }
 

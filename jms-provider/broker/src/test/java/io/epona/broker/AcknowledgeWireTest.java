@@ -3,10 +3,10 @@ package io.epona.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
@@ -122,7 +122,7 @@ class AcknowledgeWireTest {
     }
 
     private long logEnd() throws Exception {
-        return JournalInspection.open(directory.resolve("journal"))
+        return ReadOnlyJournalInspector.open(directory.resolve("journal"))
                 .read(new NoVisitor())
                 .position();
     }
@@ -163,15 +163,15 @@ class AcknowledgeWireTest {
 
     private static final class NoVisitor implements JournalVisitor {
         @Override
-        public void onRecord(RecordView view) {}
+        public void onRecord(JournalRecordView view) {}
 
         @Override
-        public void onBatch(RecordView view, long syncedPosition) {}
+        public void onBatch(JournalRecordView view, long syncedPosition) {}
 
         @Override
-        public void onDamage(JournalDamage damage) {}
+        public void onDamage(JournalDamagedRange damage) {}
 
         @Override
-        public void onLost(RecordView view, boolean isIntact) {}
+        public void onLost(JournalRecordView view, boolean isIntact) {}
     }
 }

@@ -7,7 +7,7 @@ import io.epona.broker.core.BrokerCore;
 import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
@@ -51,14 +51,14 @@ class LostProducerTest {
     private BrokerCore core;
 
     private void start(long retentionMs) throws Exception {
-        CoreSettings settings = new CoreSettings(
+        BrokerCoreSettings settings = new BrokerCoreSettings(
                 Limits.defaults(),
-                CoreSettings.DEFAULT_GRACE_MS,
+                BrokerCoreSettings.DEFAULT_GRACE_MS,
                 true,
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                new CoreSettings.XaSettings(1_000, retentionMs));
+                new BrokerCoreSettings.XaSettings(1_000, retentionMs));
         BrokerEventLoop loop = new BrokerEventLoop() {
             @Override
             public Timer schedule(long delayMs, Runnable task) {

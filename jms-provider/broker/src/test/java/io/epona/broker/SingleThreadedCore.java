@@ -6,7 +6,7 @@ import io.epona.broker.core.BrokerCore;
 import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
@@ -34,14 +34,14 @@ final class SingleThreadedCore implements BrokerEventLoop, DurabilityListener {
     private long lastConnection;
 
     SingleThreadedCore() throws Exception {
-        CoreSettings settings = new CoreSettings(
+        BrokerCoreSettings settings = new BrokerCoreSettings(
                 Limits.defaults(),
-                CoreSettings.DEFAULT_GRACE_MS,
+                BrokerCoreSettings.DEFAULT_GRACE_MS,
                 false,
                 Durability.MEMORY,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                CoreSettings.XaSettings.DEFAULT);
+                BrokerCoreSettings.XaSettings.DEFAULT);
         core = new BrokerCore(settings, recovery -> new VolatileJournal(this), this, this::time);
         core.start();
     }

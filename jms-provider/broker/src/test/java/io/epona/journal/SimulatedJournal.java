@@ -1,7 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.segment.JournalRecordFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -85,13 +85,13 @@ public final class SimulatedJournal implements Journal {
     }
 
     /** Replays the stored records, as opening a journal does. */
-    public Journal recover(RecoveryHandler handler) {
+    public Journal recover(JournalRecoveryHandler handler) {
         long start = 0;
         // A corrupt checkpoint is skipped.
         if (checkpoint != null && random.nextInt(5) > 0 && handler.onCheckpoint(checkpoint.reader())) {
             start = checkpoint.position;
         }
-        RecordView view = new RecordView();
+        JournalRecordView view = new JournalRecordView();
         records.tailMap(start).forEach((position, record) -> {
             view.point(record.buffer(), 0, position);
             handler.onRecord(view);
@@ -119,22 +119,22 @@ public final class SimulatedJournal implements Journal {
         if (claimedLength >= 0 || type < 1 || length < 0 || length > MAX_RECORD_LENGTH) {
             throw new IllegalArgumentException("type=" + type + " length=" + length + " claimed=" + claimedLength);
         }
-        claimedLength = RecordFormat.recordLength(length);
+        claimedLength = JournalRecordFormat.recordLength(length);
         claimed.checkLimit(claimedLength);
-        RecordFormat.start(claimed, 0, type, version, length);
-        RecordFormat.putTimestampMs(claimed, 0, clock.time());
+        JournalRecordFormat.start(claimed, 0, type, version, length);
+        JournalRecordFormat.putTimestampMs(claimed, 0, clock.time());
         return claimed;
     }
 
     @Override
     public int claimOffset() {
-        return RecordFormat.HEADER_LENGTH;
+        return JournalRecordFormat.HEADER_LENGTH;
     }
 
     @Override
     public long commit(boolean endsGroup) {
         if (endsGroup) {
-            RecordFormat.putEndsGroup(claimed, 0);
+            JournalRecordFormat.putEndsGroup(claimed, 0);
         }
         byte[] bytes = new byte[claimedLength];
         claimed.getBytes(0, bytes);
@@ -185,7 +185,7 @@ public final class SimulatedJournal implements Journal {
     }
 
     @Override
-    public void read(long position, RecordView view) {
+    public void read(long position, JournalRecordView view) {
         Stored record = position < oldestPosition() ? null : records.get(position);
         if (record == null) {
             throw new IllegalArgumentException("no record: position=" + position + " oldest=" + oldestPosition());
@@ -242,7 +242,7 @@ public final class SimulatedJournal implements Journal {
         Map.Entry<Long, Stored> first = records.ceilingEntry(start);
         long createdMs = first == null
                 ? clock.time()
-                : RecordFormat.timestampMs(first.getValue().buffer(), 0);
+                : JournalRecordFormat.timestampMs(first.getValue().buffer(), 0);
         return new JournalSegment("", start, (int) (end - start), createdMs);
     }
 
@@ -271,7 +271,7 @@ public final class SimulatedJournal implements Journal {
             private long position = start;
 
             @Override
-            public boolean next(RecordView view) {
+            public boolean next(JournalRecordView view) {
                 if (!left.hasNext()) {
                     position = limit;
                     return false;

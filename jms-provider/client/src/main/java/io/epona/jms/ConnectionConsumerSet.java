@@ -1,8 +1,8 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -25,16 +25,16 @@ final class ConnectionConsumerSet {
 
     static void require(ServerSessionPool pool, int maxMessages) throws JMSException {
         if (pool == null) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "server session pool is null");
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "server session pool is null");
         } else if (maxMessages <= 0) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "invalid number of messages: maxMessages=" + maxMessages + " minimum=1");
         }
     }
 
     /** Opens a consumer, which takes ownership of the session. Blocks until the broker has accepted it. */
     EponaConnectionConsumer open(
-            ClientSession session, ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
+            ClientSession session, ConsumerDestinationSpec source, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         boolean isOpen = false;
         try {

@@ -4,12 +4,12 @@ import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
-import io.epona.protocol.text.NameValidator;
+import io.epona.protocol.text.JmsNameValidator;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -27,7 +27,7 @@ final class DestinationValidator {
         }
         String description =
                 destination == null ? "null" : destination.getClass().getName();
-        throw JmsErrors.of(
+        throw JmsExceptionFactory.of(
                 ErrorCode.INVALID_DESTINATION, "destination is not an Epona destination: class=" + description);
     }
 
@@ -36,18 +36,18 @@ final class DestinationValidator {
         if (require(queue) instanceof EponaQueue own) {
             return own;
         }
-        throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, "destination is not a queue: destination=" + queue);
+        throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, "destination is not a queue: destination=" + queue);
     }
 
     /** Rejects destinations that no broker would accept, so that unconfirmed sends report the error too. */
     static void requireSendable(EponaDestination destination) throws JMSException {
         if (destination.isDeleted()) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION,
                     "temporary destination was deleted: destination=" + destination.name());
         }
         if (destination instanceof EponaTopic topic && topic.isPattern()) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + destination.name());
         }
     }
@@ -57,26 +57,26 @@ final class DestinationValidator {
         try {
             return constructor.apply(name);
         } catch (IllegalArgumentException e) {
-            throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
         }
     }
 
     /** @param isNoLocal ignored for a queue */
-    static ConsumerSourceSpec source(EponaDestination destination, String selector, boolean isNoLocal)
+    static ConsumerDestinationSpec source(EponaDestination destination, String selector, boolean isNoLocal)
             throws JMSException {
         DestinationKind kind = destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
         SubscriptionOptions terms = SubscriptionOptions.of(isNoLocal && !destination.isQueue());
-        return new ConsumerSourceSpec(kind, destination.name(), "", SelectorValidator.require(selector), terms)
+        return new ConsumerDestinationSpec(kind, destination.name(), "", SelectorValidator.require(selector), terms)
                 .from(startPosition(destination));
     }
 
     /** The source of a named subscription. */
-    static ConsumerSourceSpec subscription(
+    static ConsumerDestinationSpec subscription(
             EponaDestination topic, String name, String selector, SubscriptionOptions terms) throws JMSException {
         if (topic.isQueue()) {
-            throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, "subscription needs a topic: destination=" + topic);
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, "subscription needs a topic: destination=" + topic);
         }
-        return new ConsumerSourceSpec(
+        return new ConsumerDestinationSpec(
                         DestinationKind.TOPIC,
                         topic.name(),
                         requireSubscription(name),
@@ -90,7 +90,7 @@ final class DestinationValidator {
         if (destination instanceof EponaTopic topic) {
             return topic.beginning();
         } else if (destination.name().contains("?from=")) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION,
                     "a queue consumer cannot have a start position, since consumers share the queue: destination="
                             + destination + " remedy=\"epona messages replay\"");
@@ -100,17 +100,17 @@ final class DestinationValidator {
 
     /** @throws jakarta.jms.InvalidDestinationException if the name is invalid */
     static String requireSubscription(String name) throws JMSException {
-        return require(name, "subscription", NameValidator.findLengthProblem(name), ErrorCode.INVALID_DESTINATION);
+        return require(name, "subscription", JmsNameValidator.findLengthProblem(name), ErrorCode.INVALID_DESTINATION);
     }
 
     /** @throws jakarta.jms.InvalidClientIDException if the client id is invalid */
     static String requireClientId(String clientId) throws JMSException {
-        return require(clientId, "client id", NameValidator.findProblem(clientId), ErrorCode.CLIENT_ID_IN_USE);
+        return require(clientId, "client id", JmsNameValidator.findProblem(clientId), ErrorCode.CLIENT_ID_IN_USE);
     }
 
     private static String require(String name, String what, String fault, ErrorCode code) throws JMSException {
         if (fault != null) {
-            throw JmsErrors.of(code, what + " " + fault);
+            throw JmsExceptionFactory.of(code, what + " " + fault);
         }
         return name;
     }

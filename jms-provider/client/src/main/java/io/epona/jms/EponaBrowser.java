@@ -1,7 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.destination.EponaQueue;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -54,7 +54,7 @@ final class EponaBrowser implements QueueBrowser {
     private void checkOpen() throws JMSException {
         session.checkOpen();
         if (isClosed) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "browser is closed: destination=" + queue);
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "browser is closed: destination=" + queue);
         }
     }
 

@@ -1,13 +1,13 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ExceptionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.EponaUri;
@@ -48,9 +48,9 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     private final ExceptionListenerDispatcher failures = new ExceptionListenerDispatcher();
     private final ConnectionConsumerSet connectionConsumers = new ConnectionConsumerSet(this, failures::add);
-    private final ConnectionSessions sessions = new ConnectionSessions(lock, connectionConsumers);
+    private final ConnectionSessionSet sessions = new ConnectionSessionSet(lock, connectionConsumers);
 
-    private EponaConnection(ConnectTarget target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
+    private EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
         this.runtime = runtime;
         this.uri = target.uri();
         this.domain = domain;
@@ -64,7 +64,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     }
 
     /** Connects to a broker. Blocks for at most the connect timeout per host. */
-    static EponaConnection open(ConnectTarget target, EponaRuntime runtime, MessagingDomain domain)
+    static EponaConnection open(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
             throws JMSException {
         EponaConnection connection = new EponaConnection(target, runtime, domain);
         boolean isOpen = false;
@@ -99,7 +99,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     private void checkOpen() throws JMSException {
         if (isClosed) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "connection is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection is closed");
         }
     }
 
@@ -136,7 +136,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         lock.lock();
         try {
             if (isUsed || clientId != null) {
-                throw JmsErrors.of(
+                throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE,
                         "client id can be set once, before anything else: clientId=" + clientId + " used=" + isUsed);
             }
@@ -151,7 +151,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     @Override
     public void requireClientId(String what) throws JMSException {
         if (clientId == null) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.CLIENT_ID_REQUIRED,
                     "a durable subscription needs a client id, unless it is shared: " + what);
         }
@@ -187,23 +187,23 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
 
     @Override
     public Session createSession(boolean isTransacted, int mode) throws JMSException {
-        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), domain);
+        return open(isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode), domain);
     }
 
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
         return open(
-                isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.QUEUES);
+                isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode), MessagingDomain.QUEUES);
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
         return open(
-                isTransacted ? Session.SESSION_TRANSACTED : SessionModes.untransacted(mode), MessagingDomain.TOPICS);
+                isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode), MessagingDomain.TOPICS);
     }
 
     EponaSession open(int mode, MessagingDomain sessionDomain) throws JMSException {
-        SessionModes.requireMode(mode);
+        SessionModeValidator.requireMode(mode);
         use();
         ClientSession session = link.openSession(mode == Session.SESSION_TRANSACTED);
         return sessions.add(JmsSessionState.of(this, session, mode), sessionDomain);
@@ -301,7 +301,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
-    private ConnectionConsumer consumer(ConsumerSourceSpec source, ServerSessionPool pool, int maxMessages)
+    private ConnectionConsumer consumer(ConsumerDestinationSpec source, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         ConnectionConsumerSet.require(pool, maxMessages);
         use();
@@ -310,7 +310,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         boolean isTooLate = sessions.startConsumerSession(session);
         if (isTooLate) {
             consumer.close();
-            throw JmsErrors.of(ErrorCode.CLOSED, "connection is closing");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection is closing");
         }
         consumer.start();
         return consumer;
@@ -325,7 +325,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
             int maxMessages)
             throws JMSException {
         checkOpen();
-        ConsumerSourceSpec source =
+        ConsumerDestinationSpec source =
                 DestinationValidator.subscription(DestinationValidator.require(topic), name, selector, terms);
         return consumer(source, pool, maxMessages);
     }

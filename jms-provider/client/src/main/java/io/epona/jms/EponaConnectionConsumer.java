@@ -1,12 +1,12 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.session.CloseDeadline;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.ConnectionConsumer;
 import jakarta.jms.JMSException;
@@ -31,7 +31,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private final ServerSessionPool pool;
     private final int maxMessages;
     private final ClientSession protocolSession;
-    private final SessionMonitor monitor;
+    private final ClientSessionLock monitor;
     private final ServerSessionLoader loading;
     private final ClientConsumer consumer;
     /** Held during a close. */
@@ -44,7 +44,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     EponaConnectionConsumer(
             ConnectionConsumerSet owner,
             ClientSession protocolSession,
-            ConsumerSourceSpec source,
+            ConsumerDestinationSpec source,
             ServerSessionPool pool,
             int maxMessages)
             throws JMSException {
@@ -77,7 +77,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     @Override
     public ServerSessionPool getServerSessionPool() throws JMSException {
         if (isClosing) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "connection consumer is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection consumer is closed");
         }
         return pool;
     }
@@ -116,7 +116,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         try {
             ServerSession server = pool.getServerSession();
             if (server == null) {
-                throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "pool has no server session: pool=" + pool.getClass());
+                throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "pool has no server session: pool=" + pool.getClass());
             }
             target = core(server.getSession());
             isLoaded = load(target, server);
@@ -126,7 +126,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
             failed(e, isLoaded ? target : null);
         } catch (Throwable e) {
             // A server that is out of threads throws an Error, but may recover.
-            JMSException failure = JmsErrors.of(ErrorCode.ILLEGAL_STATE, "server session failed: cause=" + e);
+            JMSException failure = JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "server session failed: cause=" + e);
             failure.initCause(e);
             if (e instanceof Exception cause) {
                 failure.setLinkedException(cause);
@@ -163,7 +163,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
             own.core().checkOpen();
             return own.core();
         }
-        throw JmsErrors.of(
+        throw JmsExceptionFactory.of(
                 ErrorCode.ILLEGAL_STATE,
                 "server session does not belong to this connection: class="
                         + (session == null ? null : session.getClass().getName()));

@@ -1,7 +1,7 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.message.DeserializationFilter;
 import io.epona.protocol.EponaUri;
@@ -164,7 +164,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     }
 
     private EponaConnection open(Credentials ofUser, MessagingDomain domain) throws JMSException {
-        ConnectTarget target = new ConnectTarget(effectiveUri(), ofUser);
+        BrokerUriAndCredentials target = new BrokerUriAndCredentials(effectiveUri(), ofUser);
         return EponaConnection.open(target, runtime == null ? EponaRuntime.SHARED : runtime, domain);
     }
 
@@ -173,7 +173,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
         try {
             return parsed.withClientId(clientId).withSslContext(sslContext);
         } catch (IllegalArgumentException e) {
-            throw JmsErrors.of(ErrorCode.INVALID_URI, e.getMessage());
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, e.getMessage());
         }
     }
 
@@ -261,7 +261,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     private static JMSContext context(UncheckedJmsCalls.Call<EponaConnection> opening, int sessionMode) {
         EponaContext.requireMode(sessionMode);
-        return new EponaContext(new SharedConnection(UncheckedJmsCalls.get(opening)), sessionMode);
+        return new EponaContext(new SharedJmsContextConnection(UncheckedJmsCalls.get(opening)), sessionMode);
     }
 
     @Override

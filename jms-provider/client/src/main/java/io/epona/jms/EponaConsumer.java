@@ -1,16 +1,16 @@
 package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.listener.ListenerInvocation;
-import io.epona.jms.listener.ListeningConsumer;
+import io.epona.jms.listener.ConsumerWithListener;
 import io.epona.jms.message.EponaMessage;
-import io.epona.jms.receive.ArrivalListener;
+import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.SessionReceiver;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.receive.ClientSessionReceiver;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A JMS consumer of a queue or topic. Guarded by the session's monitor. */
-final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningConsumer, ArrivalListener {
+final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWithListener, MessageArrivalListener {
     private static final Logger LOG = LoggerFactory.getLogger(EponaConsumer.class);
     private static final long FOR_EVER_NS = Long.MAX_VALUE;
 
     private final JmsSessionState session;
     private final EponaDestination destination;
-    private final ConsumerSourceSpec source;
-    private final SessionMonitor monitor;
-    private final SessionReceiver receiving;
+    private final ConsumerDestinationSpec source;
+    private final ClientSessionLock monitor;
+    private final ClientSessionReceiver receiving;
     private final ClientConsumer consumer;
     private MessageListener listener;
     private boolean isListening;
@@ -56,7 +56,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
     private record Received(EponaMessage message, InboundDelivery delivery) {}
 
     EponaConsumer(
-            JmsSessionState session, EponaDestination destination, ConsumerSourceSpec source, ClientConsumer consumer) {
+            JmsSessionState session, EponaDestination destination, ConsumerDestinationSpec source, ClientConsumer consumer) {
         this.session = session;
         this.destination = destination;
         this.source = source;
@@ -174,7 +174,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
 
     private <T> T receiveBodyWithin(long timeoutNs, Class<T> type) throws JMSException {
         if (type == null) {
-            throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "type of the body is null: destination=" + destination);
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "type of the body is null: destination=" + destination);
         } else if (!session.isAutomatic()) {
             EponaMessage message = receiveWithin(timeoutNs);
             return message == null ? null : body(message, type);
@@ -199,7 +199,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
     private static <T> T body(EponaMessage message, Class<T> type) throws JMSException {
         T body = message.getBody(type);
         if (body == null) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_MESSAGE, "message has no body: messageId=" + message.getJMSMessageID());
         }
         return body;
@@ -258,7 +258,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while receiving: destination=" + destination, e);
+            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while receiving: destination=" + destination, e);
         } finally {
             endWait();
         }
@@ -298,7 +298,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
         checkOpen();
         session.loaded().checkNoSessionListener("MessageConsumer.receive");
         if (listener != null) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "consumer has a message listener: destination=" + destination);
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "consumer has a message listener: destination=" + destination);
         }
         if (receiving.isStarted()) {
             session.checkNotReservedForListeners("MessageConsumer.receive");
@@ -407,7 +407,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ListeningCo
         monitor.lock();
         try {
             if (isClosed) {
-                throw JmsErrors.of(ErrorCode.CLOSED, "consumer is closed: destination=" + destination);
+                throw JmsExceptionFactory.of(ErrorCode.CLOSED, "consumer is closed: destination=" + destination);
             }
         } finally {
             monitor.unlock();

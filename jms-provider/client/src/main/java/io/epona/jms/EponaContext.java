@@ -1,6 +1,6 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.ConnectionMetaData;
@@ -29,7 +29,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * client id can be set first. The threading rules of a session apply.
  */
 final class EponaContext implements JMSContext {
-    private final SharedConnection shared;
+    private final SharedJmsContextConnection shared;
     private final EponaConnection connection;
     private final int mode;
     private final boolean isExternal;
@@ -43,16 +43,16 @@ final class EponaContext implements JMSContext {
     private boolean isClosed;
     private volatile boolean isAutoStarting = true;
 
-    EponaContext(SharedConnection shared, int mode) {
+    EponaContext(SharedJmsContextConnection shared, int mode) {
         this(shared, mode, false);
     }
 
     /** Creates an XA context. */
-    static EponaContext external(SharedConnection shared) {
+    static EponaContext external(SharedJmsContextConnection shared) {
         return new EponaContext(shared, SESSION_TRANSACTED, true);
     }
 
-    private EponaContext(SharedConnection shared, int mode, boolean isExternal) {
+    private EponaContext(SharedJmsContextConnection shared, int mode, boolean isExternal) {
         this.isExternal = isExternal;
         this.shared = shared;
         this.connection = shared.connection();
@@ -61,7 +61,7 @@ final class EponaContext implements JMSContext {
 
     /** @throws jakarta.jms.JMSRuntimeException if the mode is invalid */
     static void requireMode(int mode) {
-        UncheckedJmsCalls.run(() -> SessionModes.requireMode(mode));
+        UncheckedJmsCalls.run(() -> SessionModeValidator.requireMode(mode));
     }
 
     /** Returns the connection; throws if this context is closed, even if other contexts keep the connection open. */
@@ -118,7 +118,7 @@ final class EponaContext implements JMSContext {
 
     private void checkOpen() throws JMSException {
         if (isClosed) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "context is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "context is closed");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.message.EponaBytesMessage;
 import io.epona.jms.message.EponaMapMessage;
 import io.epona.jms.message.EponaMessage;
@@ -44,7 +44,7 @@ final class EponaContextProducer implements JMSProducer {
             session.checkOpen();
             EponaDestination to = DestinationValidator.require(destination);
             if (message == null) {
-                throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + to.name());
+                throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + to.name());
             }
             applyTemplate(message);
             producer.send(to, message, options, listener);

@@ -1,7 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.destination.EponaTopic;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -31,7 +31,7 @@ public final class EponaJms {
         if (DestinationValidator.require(topic) instanceof EponaTopic own) {
             return DestinationValidator.named(point, own::from);
         }
-        throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, "destination is not a topic: destination=" + topic);
+        throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, "destination is not a topic: destination=" + topic);
     }
 
     /**
@@ -63,13 +63,13 @@ public final class EponaJms {
      */
     public static boolean isStored(Connection connection, String messageId) throws JMSException {
         if (messageId == null) {
-            throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "message has no id");
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "message has no id");
         }
         try (Session session = connection.createSession()) {
             if (session instanceof EponaSession own) {
                 return own.core().protocolSession().administration().isStored(messageId);
             }
         }
-        throw JmsErrors.of(ErrorCode.NOT_SUPPORTED, "connection is another provider's: connection=" + connection);
+        throw JmsExceptionFactory.of(ErrorCode.NOT_SUPPORTED, "connection is another provider's: connection=" + connection);
     }
 }

@@ -1,7 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Destination;
@@ -29,7 +29,7 @@ final class EponaProducer implements QueueSender, TopicPublisher {
     private void checkOpen() throws JMSException {
         session.checkOpen();
         if (isClosed) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "producer is closed: destination=" + destination);
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "producer is closed: destination=" + destination);
         }
     }
 

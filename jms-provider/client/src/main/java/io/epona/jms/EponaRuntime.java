@@ -1,7 +1,7 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ClientRuntime;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -27,23 +27,23 @@ import java.util.Set;
  */
 public final class EponaRuntime implements AutoCloseable {
     /** The default runtime of all factories. */
-    static final EponaRuntime SHARED = new EponaRuntime(ClientRuntime.SHARED);
+    static final EponaRuntime SHARED = new EponaRuntime(SharedClientResources.SHARED);
 
-    private final ClientRuntime client;
+    private final SharedClientResources client;
     private final ListenerThreadPool threads = new ListenerThreadPool();
     private final Set<EponaConnection> connections = new LinkedHashSet<>();
     private boolean isClosed;
 
     /** Creates a separate runtime. */
     public EponaRuntime() {
-        this(new ClientRuntime());
+        this(new SharedClientResources());
     }
 
-    private EponaRuntime(ClientRuntime client) {
+    private EponaRuntime(SharedClientResources client) {
         this.client = client;
     }
 
-    ClientRuntime client() {
+    SharedClientResources client() {
         return client;
     }
 
@@ -53,7 +53,7 @@ public final class EponaRuntime implements AutoCloseable {
 
     synchronized void add(EponaConnection connection) throws JMSException {
         if (isClosed) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "the runtime of this factory is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "the runtime of this factory is closed");
         }
         if (this != SHARED) {
             // The default runtime is never closed, so it would retain connections that an application leaks.

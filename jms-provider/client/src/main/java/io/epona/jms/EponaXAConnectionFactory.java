@@ -219,7 +219,7 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
     }
 
     private static PoolableXAContext context(Connection connection) {
-        return new EponaXAContext(EponaContext.external(new SharedConnection((EponaConnection) connection)));
+        return new EponaXAContext(EponaContext.external(new SharedJmsContextConnection((EponaConnection) connection)));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.epona.jms;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.SessionSender;
+import io.epona.jms.link.ClientSessionSender;
 import io.epona.jms.listener.AsyncSend;
 import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.message.EponaMessage;
@@ -28,7 +28,7 @@ final class JmsMessageSender {
     private static final int KEPT_LENGTH = 1024 * 1024;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final SessionSender sender;
+    private final ClientSessionSender sender;
     private final CompletionListenerDispatcher completions;
     private final JmsMessageEncoder encoder = new JmsMessageEncoder();
     private final String idPrefix;
@@ -54,7 +54,7 @@ final class JmsMessageSender {
             CompletionListener listener)
             throws JMSException {
         if (message == null) {
-            throw JmsErrors.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
         }
         DestinationValidator.requireSendable(destination);
         long sequence;

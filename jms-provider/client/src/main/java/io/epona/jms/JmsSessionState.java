@@ -1,20 +1,20 @@
 package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.listener.MessageListenerDispatcher;
-import io.epona.jms.message.Acknowledger;
+import io.epona.jms.message.MessageAcknowledgeCallback;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SubscriptionOptions;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -37,7 +37,7 @@ final class JmsSessionState {
 
     private final SessionOwnerConnection connection;
     private final ClientSession protocolSession;
-    private final SessionMonitor monitor;
+    private final ClientSessionLock monitor;
     private final int mode;
     private final boolean isXa;
     private final MessageListenerDispatcher dispatcher;
@@ -46,7 +46,7 @@ final class JmsSessionState {
     private final ServerSessionRunner loaded;
     private JmsMessageDecoder decoder;
     private int decodedCount;
-    private final Acknowledger acknowledger = this::acknowledge;
+    private final MessageAcknowledgeCallback acknowledger = this::acknowledge;
     private final SessionCloser closer;
     /** Guarded by the monitor. */
     private final List<EponaConsumer> consumers = new ArrayList<>();
@@ -94,7 +94,7 @@ final class JmsSessionState {
     private void checkNotXa(String method) throws JMSException {
         checkOpen();
         if (isXa) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.TRANSACTION_IN_PROGRESS,
                     "only the transaction manager can complete the transactions of an XA session: method=" + method);
         }
@@ -146,7 +146,7 @@ final class JmsSessionState {
 
     void checkOpen() throws JMSException {
         if (isClosed) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "session is closed");
         }
     }
 
@@ -259,7 +259,7 @@ final class JmsSessionState {
         return open(topic, DestinationValidator.subscription(topic, name, selector, terms));
     }
 
-    private EponaConsumer open(EponaDestination destination, ConsumerSourceSpec source) throws JMSException {
+    private EponaConsumer open(EponaDestination destination, ConsumerDestinationSpec source) throws JMSException {
         checkOpen();
         EponaConsumer consumer = new EponaConsumer(
                 this,
@@ -279,7 +279,7 @@ final class JmsSessionState {
         }
         // A concurrent close has missed this consumer, and would not wait for its acknowledgements.
         consumer.close();
-        throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
+        throw JmsExceptionFactory.of(ErrorCode.CLOSED, "session is closed");
     }
 
     /** Removes a closed consumer. */
@@ -295,7 +295,7 @@ final class JmsSessionState {
     void unsubscribe(String name) throws JMSException {
         checkOpen();
         if (name == null || name.isEmpty()) {
-            throw JmsErrors.of(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: subscription=" + name);
+            throw JmsExceptionFactory.of(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: subscription=" + name);
         }
         protocolSession.unsubscribe(DestinationValidator.requireSubscription(name));
     }
@@ -330,7 +330,7 @@ final class JmsSessionState {
     private void requireTransacted(String method, boolean isRequired) throws JMSException {
         checkOpen();
         if (isTransacted() != isRequired) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
                     "method not allowed in this session mode: method=" + method + " transacted=" + isTransacted());
         }
@@ -350,7 +350,7 @@ final class JmsSessionState {
     void checkNotReservedForListeners(String method) throws JMSException {
         assert monitor.isHeld();
         if (dispatcher.isListening() && !dispatcher.isCurrent() && !completions.isListenerThread()) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "a consumer of the session has a message listener: method=" + method);
         }
     }

@@ -1,6 +1,6 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 
@@ -16,7 +16,7 @@ enum MessagingDomain {
     /** @throws jakarta.jms.IllegalStateException if this is the domain in which the method is not allowed */
     void rejectIf(MessagingDomain refused, String method) throws JMSException {
         if (this == refused) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
                     "method not allowed in this messaging domain: method=" + method + " domain=" + this);
         }

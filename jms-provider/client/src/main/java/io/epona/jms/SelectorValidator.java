@@ -1,6 +1,6 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
@@ -20,11 +20,11 @@ final class SelectorValidator {
             return "";
         }
         if (!Utf8.isWellFormed(selector)) {
-            throw JmsErrors.of(ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
         }
         int length = Utf8.encode(selector).length;
         if (length > Protocol.MAX_SELECTOR_LENGTH) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_SELECTOR,
                     "selector too long: length=" + length + " limit=" + Protocol.MAX_SELECTOR_LENGTH);
         }

@@ -1,6 +1,6 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -72,6 +72,6 @@ record SendOptions(
     }
 
     private static JMSException refused(String text) {
-        return JmsErrors.of(ErrorCode.INVALID_MESSAGE, text);
+        return JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, text);
     }
 }

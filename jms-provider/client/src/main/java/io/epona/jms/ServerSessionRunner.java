@@ -1,11 +1,11 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.SessionReceiver;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.receive.ClientSessionReceiver;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
@@ -21,8 +21,8 @@ final class ServerSessionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ServerSessionRunner.class);
 
     private final JmsSessionState session;
-    private final SessionMonitor monitor;
-    private final SessionReceiver receiving;
+    private final ClientSessionLock monitor;
+    private final ClientSessionReceiver receiving;
     private final ArrayDeque<ClientConsumer> loads = new ArrayDeque<>();
     private MessageListener listener;
 
@@ -46,7 +46,7 @@ final class ServerSessionRunner {
         monitor.lock();
         try {
             if (newListener != null && session.dispatcher().isListening()) {
-                throw JmsErrors.of(
+                throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE,
                         "a consumer of the session has a message listener: method=Session.setMessageListener");
             }
@@ -60,7 +60,7 @@ final class ServerSessionRunner {
     void checkNoSessionListener(String method) throws JMSException {
         assert monitor.isHeld();
         if (listener != null) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "session has a message listener of its own: method=" + method);
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "session has a message listener of its own: method=" + method);
         }
     }
 
@@ -90,7 +90,7 @@ final class ServerSessionRunner {
             // The server may never run this session again.
             session.onListenerFailed();
             Thread.currentThread().interrupt();
-            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
+            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
         } finally {
             receiving.endBatch();
             monitor.unlock();
@@ -100,7 +100,7 @@ final class ServerSessionRunner {
     private JMSException requeueAll() throws JMSException {
         loads.clear();
         session.returnDeliveries();
-        return JmsErrors.of(ErrorCode.ILLEGAL_STATE, "session has no message listener: method=Session.run");
+        return JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "session has no message listener: method=Session.run");
     }
 
     /** Whether a message is left, even if it cannot be delivered yet. */

@@ -2,7 +2,7 @@ package io.epona.jms;
 
 import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
-import io.epona.jms.listener.ListeningConsumer;
+import io.epona.jms.listener.ConsumerWithListener;
 import io.epona.jms.listener.MessageListenerDispatcher;
 import io.epona.jms.session.CloseDeadline;
 import jakarta.jms.JMSException;
@@ -71,7 +71,7 @@ final class SessionCloser {
      * For a consumer's close: blocks until its listener has returned, unless that is the caller or may be waiting for
      * it.
      */
-    void endListener(ListeningConsumer consumer) {
+    void endListener(ConsumerWithListener consumer) {
         if (!thread.isCurrent() && !completions.isListenerThread()) {
             endReceivesOf(thread.current(consumer), true);
             awaitListener(consumer);
@@ -83,7 +83,7 @@ final class SessionCloser {
      *
      * @param consumer whose listener to wait for, null for any
      */
-    void awaitListener(ListeningConsumer consumer) {
+    void awaitListener(ConsumerWithListener consumer) {
         await(timeoutMs -> thread.poll(consumer, timeoutMs), () -> thread.current(consumer));
     }
 

@@ -1,6 +1,6 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import jakarta.jms.JMSException;
 
 /** Calls the classic API and converts its checked exceptions to the simplified API's runtime exceptions. */
@@ -21,7 +21,7 @@ final class UncheckedJmsCalls {
         try {
             return call.call();
         } catch (JMSException e) {
-            throw JmsErrors.unchecked(e);
+            throw JmsExceptionFactory.unchecked(e);
         }
     }
 
@@ -29,7 +29,7 @@ final class UncheckedJmsCalls {
         try {
             action.run();
         } catch (JMSException e) {
-            throw JmsErrors.unchecked(e);
+            throw JmsExceptionFactory.unchecked(e);
         }
     }
 }

@@ -26,22 +26,22 @@ public final class FailoverDemo implements Closeable {
     private static final long TICK_MS = 1_000;
 
     private final DemoSettings settings;
-    private final DemoReport report;
-    private final DeliveryLedger ledger = new DeliveryLedger();
-    private final OutageTimer outage = new OutageTimer();
-    private final SendLatencies latencies = new SendLatencies(outage);
+    private final DemoProgressPrinter report;
+    private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
+    private final DemoOutageTimer outage = new DemoOutageTimer();
+    private final DemoSendLatencies latencies = new DemoSendLatencies(outage);
     private final Path directory;
-    private final KillableBroker victim;
+    private final DemoKillableBroker victim;
 
     /** @throws IOException if there is no room for a temporary directory */
     public FailoverDemo(DemoSettings settings, PrintWriter out) throws IOException {
         this.settings = settings;
         directory = Files.createTempDirectory("epona-demo-");
-        report = new DemoReport(out, ledger);
+        report = new DemoProgressPrinter(out, ledger);
         victim = settings.isCluster()
-                ? new LocalBrokerCluster(settings.mainClass(), directory, List.of(), List.of())
-                : new SingleBroker(
-                        new BrokerProcess.Launch(settings.mainClass(), directory, FreePortFinder.find(), List.of()));
+                ? new DemoBrokerCluster(settings.mainClass(), directory, List.of(), List.of())
+                : new DemoSingleBroker(
+                        new DemoBrokerProcess.Launch(settings.mainClass(), directory, FreePortFinder.find(), List.of()));
     }
 
     /**
@@ -53,7 +53,7 @@ public final class FailoverDemo implements Closeable {
     public boolean run() throws IOException, InterruptedException {
         victim.start();
         report.begin(settings, victim.describe(), directory);
-        WorkerGroup crew = startCrew(victim.uri());
+        DemoWorkerGroup crew = startCrew(victim.uri());
         crew.awaitBegun();
         long partMs = settings.duration().toMillis() / (victim.killCount() + 1);
         work(crew, partMs);
@@ -79,41 +79,41 @@ public final class FailoverDemo implements Closeable {
         if (settings.isKept()) {
             report.event("data kept in " + directory);
         } else {
-            DirectoryTrees.delete(directory);
+            DirectoryTreeOperations.delete(directory);
         }
     }
 
-    private boolean report(WorkerGroup crew) {
+    private boolean report(DemoWorkerGroup crew) {
         List<String> failures = new ArrayList<>(crew.failures());
         if (!outage.isOver()) {
             failures.add("clients did not resume: waitedMs=" + RESUME_LIMIT_MS);
         }
-        LedgerFindings findings = ledger.check();
+        DemoVerificationResult findings = ledger.check();
         report.end(findings, latencies, outage, failures);
         return findings.isClean() && failures.isEmpty();
     }
 
-    private WorkerGroup startCrew(String uri) {
+    private DemoWorkerGroup startCrew(String uri) {
         long intervalNs = settings.ratePerSecond() == 0 ? 0 : PRODUCERS * 1_000_000_000L / settings.ratePerSecond();
-        LoadContext load = new LoadContext(
+        DemoWorkerContext load = new DemoWorkerContext(
                 new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
-        WorkerGroup crew = new WorkerGroup(ledger);
+        DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
         for (int i = 0; i < QUEUES.size(); i++) {
             String queue = QUEUES.get(i);
             String name = "consumer-" + (i + 1);
             crew.startConsumer(
-                    name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
+                    name, i % 2 == 0 ? new DemoAutoAcknowledgeConsumer(load, queue) : new DemoTransactedConsumer(load, queue));
         }
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);
-            List<SentStream> streams = load.streams(name, QUEUES);
+            List<DemoSentMessages> streams = load.streams(name, QUEUES);
             crew.startProducer(
-                    name, i % 2 == 0 ? new BlockingProducer(load, streams) : new TransactedProducer(load, streams));
+                    name, i % 2 == 0 ? new DemoBlockingProducer(load, streams) : new DemoTransactedProducer(load, streams));
         }
         return crew;
     }
 
-    private void work(WorkerGroup crew, long durationMs) throws InterruptedException {
+    private void work(DemoWorkerGroup crew, long durationMs) throws InterruptedException {
         long endNs = System.nanoTime() + durationMs * 1_000_000;
         long remainingMs = durationMs;
         while (remainingMs > 0 && !ConditionPoller.await(crew::hasFailed, Math.min(TICK_MS, remainingMs))) {

@@ -1,7 +1,7 @@
 package io.epona.distribution;
 
 import io.epona.server.config.ConfigKey;
-import io.epona.server.config.DestinationKey;
+import io.epona.server.config.DestinationConfigKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class DefaultConfigWriter {
             append(text, "", key.row());
         }
         text.append(DESTINATIONS);
-        for (DestinationKey key : DestinationKey.values()) {
+        for (DestinationConfigKey key : DestinationConfigKey.values()) {
             append(text, "destinations.#.", key.row());
         }
         Path file = Path.of(arguments[0]);

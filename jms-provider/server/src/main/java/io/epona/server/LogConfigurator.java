@@ -12,7 +12,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.epona.broker.users.AuditLog;
+import io.epona.broker.users.SecurityAuditLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     public LogConfigurator() {}
 
     private static Encoder<ILoggingEvent> encoder(LoggerContext context) {
-        KeyValueLayout layout = new KeyValueLayout();
+        KeyValueLogLayout layout = new KeyValueLogLayout();
         layout.setContext(context);
         layout.start();
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -72,7 +72,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
 
     /** Enables the audit log, and writes it to the main log. */
     public static void enableAudit() {
-        ((Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME)).setLevel(Level.INFO);
+        ((Logger) LoggerFactory.getLogger(SecurityAuditLog.LOGGER_NAME)).setLevel(Level.INFO);
     }
 
     /**
@@ -82,7 +82,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
      * @throws IOException if the file cannot be written
      */
     public static void auditTo(Path file) throws IOException {
-        Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+        Logger logger = (Logger) LoggerFactory.getLogger(SecurityAuditLog.LOGGER_NAME);
         FileAppender<ILoggingEvent> appender = new FileAppender<>();
         appender.setContext(logger.getLoggerContext());
         appender.setFile(file.toString());

@@ -35,15 +35,15 @@ class ClientDisconnectSystemTest {
 
     private final long seed = Long.getLong("epona.seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private final DeliveryLedger ledger = new DeliveryLedger();
-    private final OutageTimer outage = new OutageTimer();
+    private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
+    private final DemoOutageTimer outage = new DemoOutageTimer();
     private final List<FrameProxy> proxies = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
-    private BrokerProcess.Launch launch;
-    private BrokerProcess broker;
+    private DemoBrokerProcess.Launch launch;
+    private DemoBrokerProcess broker;
 
     @AfterEach
     void endBroker() throws IOException {
@@ -59,21 +59,21 @@ class ClientDisconnectSystemTest {
     void shouldConsumeExactlyOnceWhicheverClientIsDisconnected(TestReporter reporter) throws Exception {
         reporter.publishEntry("seed", Long.toString(seed));
         Path config = Files.writeString(directory.resolve("epona.properties"), "resumeGraceMs=" + GRACE_MS + "\n");
-        launch = new BrokerProcess.Launch(
+        launch = new DemoBrokerProcess.Launch(
                 EponaCli.class.getName(),
                 directory.resolve("data"),
                 Ports.next(),
                 List.of("--config", config.toString()),
                 QuickJvm.options());
-        broker = BrokerProcess.start(launch).awaitReady();
-        WorkerGroup crew = new WorkerGroup(ledger);
+        broker = DemoBrokerProcess.start(launch).awaitReady();
+        DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
         for (int i = 0; i < CONSUMERS; i++) {
-            crew.startConsumer("consumer-" + i, new TransactedConsumer(newLoad(), QUEUE));
+            crew.startConsumer("consumer-" + i, new DemoTransactedConsumer(newLoad(), QUEUE));
         }
-        LoadContext sending = newLoad();
-        crew.startProducer("batches", new TransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
-        LoadContext blocking = newLoad();
-        crew.startProducer("blocking", new BlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
+        DemoWorkerContext sending = newLoad();
+        crew.startProducer("batches", new DemoTransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
+        DemoWorkerContext blocking = newLoad();
+        crew.startProducer("blocking", new DemoBlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
         crew.awaitBegun();
 
         for (int i = 0; i < CUTS && !crew.hasFailed(); i++) {
@@ -83,7 +83,7 @@ class ClientDisconnectSystemTest {
         crew.stopProducers();
         crew.drain();
         crew.stopConsumers();
-        LedgerFindings findings = ledger.check();
+        DemoVerificationResult findings = ledger.check();
         String state = "seed=" + seed + " " + findings + " failures=" + crew.failures();
         assertEquals(List.of(), crew.failures(), state);
         // Order is not checked: messages prefetched by a lost client may be redelivered after their successors.
@@ -92,25 +92,25 @@ class ClientDisconnectSystemTest {
     }
 
     /** Each client has its own network path to the broker. */
-    private LoadContext newLoad() throws IOException {
+    private DemoWorkerContext newLoad() throws IOException {
         FrameProxy proxy = new FrameProxy(launch.port());
         proxies.add(proxy);
-        return new LoadContext(
+        return new DemoWorkerContext(
                 new EponaConnectionFactory(proxy.uri()),
                 ledger,
                 outage,
-                new SendLatencies(outage),
+                new DemoSendLatencies(outage),
                 BODY_LENGTH,
                 0,
                 BATCH);
     }
 
-    private void cutOff(WorkerGroup crew, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
+    private void cutOff(DemoWorkerGroup crew, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
         proxy.leadTo(Ports.next());
         proxy.cut();
         if (isBrokerKilled) {
             broker.kill();
-            broker = BrokerProcess.start(launch).awaitReady();
+            broker = DemoBrokerProcess.start(launch).awaitReady();
         }
         ConditionPoller.await(crew::hasFailed, random.nextInt(MAX_CUT_MS));
         proxy.leadTo(launch.port());

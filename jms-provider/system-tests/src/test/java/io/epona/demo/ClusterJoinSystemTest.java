@@ -55,12 +55,12 @@ class ClusterJoinSystemTest {
     void shouldResyncANodeThatLostItsDisk() throws Exception {
         Path settings = Files.writeString(directory.resolve("epona.conf"), "cluster.logLength=67108864\n");
         List<String> options = List.of("--config", settings.toString(), "--segment-length", "4194304");
-        try (LocalBrokerCluster cluster =
-                new LocalBrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
+        try (DemoBrokerCluster cluster =
+                new DemoBrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
             cluster.start();
             EponaConnectionFactory factory = new EponaConnectionFactory(cluster.uri());
-            int wiped = (cluster.leader() + 1) % LocalBrokerCluster.NODES;
-            int other = (cluster.leader() + 2) % LocalBrokerCluster.NODES;
+            int wiped = (cluster.leader() + 1) % DemoBrokerCluster.NODES;
+            int other = (cluster.leader() + 2) % DemoBrokerCluster.NODES;
             try (JMSContext context = factory.createContext()) {
                 send(context, "1", "2");
                 cluster.node(wiped).kill();
@@ -93,7 +93,7 @@ class ClusterJoinSystemTest {
         }
     }
 
-    private static void awaitWords(BrokerProcess node, String words) throws InterruptedException {
+    private static void awaitWords(DemoBrokerProcess node, String words) throws InterruptedException {
         boolean areThere =
                 ConditionPoller.await(() -> node.output().stream().anyMatch(line -> line.contains(words)), TIMEOUT_MS);
         assertTrue(areThere, () -> "missing: " + words + " output=" + node.output());
@@ -101,8 +101,8 @@ class ClusterJoinSystemTest {
 
     @Test
     void shouldConvertAStandaloneBrokerToACluster() throws Exception {
-        try (LocalBrokerCluster cluster =
-                new LocalBrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
+        try (DemoBrokerCluster cluster =
+                new DemoBrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
             try (EponaBroker single = EponaBroker.builder()
                             .dataDirectory(cluster.directory(1))
                             .port(0)
@@ -120,7 +120,7 @@ class ClusterJoinSystemTest {
             }
             cluster.node(second).kill();
             awaitWords(
-                    cluster.node(LocalBrokerCluster.NODES - first - second),
+                    cluster.node(DemoBrokerCluster.NODES - first - second),
                     "waiting for a majority: 1 of 3 nodes, missing=localhost:");
         }
     }

@@ -3,7 +3,7 @@ package io.epona.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.cluster.AeronAgreement;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
@@ -38,7 +38,7 @@ class ClusterUpgradeSystemTest {
                 destinations.indexed.indexedProperties=customer
                 destinations.history.retentionBytes=1000000
                 """);
-        try (LocalBrokerCluster cluster = new LocalBrokerCluster(
+        try (DemoBrokerCluster cluster = new DemoBrokerCluster(
                 EponaCli.class.getName(), directory, List.of("--config", settings.toString()), QuickJvm.options())) {
             long startNs = System.nanoTime();
             cluster.start(0);
@@ -55,8 +55,8 @@ class ClusterUpgradeSystemTest {
 
             awaitActivation(cluster.uri());
             String json = status(cluster.directory(leader), "--json").get(0);
-            assertTrue(json.contains("\"effectsVersion\":" + EffectsFormat.SUPPORTED), json);
-            assertEquals(4, json.split("\"supportedEffectsVersion\":" + EffectsFormat.SUPPORTED).length, json);
+            assertTrue(json.contains("\"effectsVersion\":" + EffectsSchemaVersions.SUPPORTED), json);
+            assertEquals(4, json.split("\"supportedEffectsVersion\":" + EffectsSchemaVersions.SUPPORTED).length, json);
         }
     }
 
@@ -67,7 +67,7 @@ class ClusterUpgradeSystemTest {
             do {
                 assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), "activation");
                 admin.forEachRow("status", "", row -> version.set((Long) row.get("effectsVersion")));
-            } while (!ConditionPoller.await(() -> version.get() == EffectsFormat.SUPPORTED, POLL_INTERVAL_MS));
+            } while (!ConditionPoller.await(() -> version.get() == EffectsSchemaVersions.SUPPORTED, POLL_INTERVAL_MS));
         }
     }
 

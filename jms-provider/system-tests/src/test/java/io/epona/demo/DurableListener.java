@@ -1,6 +1,6 @@
 package io.epona.demo;
 
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -11,27 +11,27 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** Receives from a durable subscription of a topic through a message listener. */
-final class DurableListener implements LoadWorker.Job {
+final class DurableListener implements DemoWorkerThread.Job {
     private static final String CLIENT_ID = "kill-test";
     private static final String SUBSCRIPTION = "all-news";
 
-    private final LoadContext load;
+    private final DemoWorkerContext load;
     private final String topic;
-    private final ReceivedLog log;
+    private final DemoReceivedMessages log;
     private final AtomicReference<JMSException> failure = new AtomicReference<>();
 
-    DurableListener(LoadContext load, String topic) {
+    DurableListener(DemoWorkerContext load, String topic) {
         this.load = load;
         this.topic = topic;
         log = load.ledger().log(SUBSCRIPTION, topic);
     }
 
     /** Creates the subscription, so that it gets messages sent from now on. */
-    static void subscribe(LoadContext load, String topic) throws JMSException {
+    static void subscribe(DemoWorkerContext load, String topic) throws JMSException {
         try (Connection connection = load.factory().createConnection()) {
             connection.setClientID(CLIENT_ID);
             Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-            session.createDurableConsumer((Topic) DestinationUris.of(session, topic), SUBSCRIPTION);
+            session.createDurableConsumer((Topic) DestinationUriParser.of(session, topic), SUBSCRIPTION);
         }
     }
 
@@ -41,7 +41,7 @@ final class DurableListener implements LoadWorker.Job {
             connection.setClientID(CLIENT_ID);
             Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             MessageConsumer consumer =
-                    session.createDurableConsumer((Topic) DestinationUris.of(session, topic), SUBSCRIPTION);
+                    session.createDurableConsumer((Topic) DestinationUriParser.of(session, topic), SUBSCRIPTION);
             consumer.setMessageListener(this::onMessage);
             connection.start();
             ConditionPoller.await(() -> !isRunning.getAsBoolean() || failure.get() != null, Long.MAX_VALUE / 2_000_000);
@@ -56,7 +56,7 @@ final class DurableListener implements LoadWorker.Job {
     private void onMessage(Message message) {
         try {
             load.delivered(log, message);
-            log.settle(DeliverySettlement.CONSUMED);
+            log.settle(DemoDeliveryOutcome.CONSUMED);
         } catch (JMSException e) {
             failure.compareAndSet(null, e);
         }

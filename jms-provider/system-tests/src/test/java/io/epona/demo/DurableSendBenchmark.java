@@ -54,21 +54,21 @@ public final class DurableSendBenchmark implements Callable<Integer> {
         try {
             measure(directory);
         } finally {
-            DirectoryTrees.delete(directory);
+            DirectoryTreeOperations.delete(directory);
         }
         return 0;
     }
 
     private void measure(Path directory) throws IOException, InterruptedException, JMSException {
         row("machine", "%d processors, Java %s", Runtime.getRuntime().availableProcessors(), Runtime.version());
-        BrokerProcess.Launch launch = new BrokerProcess.Launch(
+        DemoBrokerProcess.Launch launch = new DemoBrokerProcess.Launch(
                 EponaCli.class.getName(), directory.resolve("data"), FreePortFinder.find(), List.of());
         measureStart(launch);
         Histogram disk = MachineProbe.fdatasync(directory.resolve("probe"), BODY_LENGTH);
         Histogram loopback = MachineProbe.loopback(BODY_LENGTH);
         latency("fdatasync of 1 KiB", disk);
         latency("loopback, 1 KiB and answer", loopback);
-        try (BrokerProcess broker = BrokerProcess.start(launch).awaitReady()) {
+        try (DemoBrokerProcess broker = DemoBrokerProcess.start(launch).awaitReady()) {
             measureIdle(broker);
             ConnectionFactory factory = new EponaConnectionFactory(broker.uri());
             SendProbe probe = new SendProbe(factory, BODY_LENGTH, TimeUnit.SECONDS.toNanos(seconds));
@@ -84,11 +84,11 @@ public final class DurableSendBenchmark implements Callable<Integer> {
         }
     }
 
-    private void measureStart(BrokerProcess.Launch launch) throws IOException, InterruptedException {
+    private void measureStart(DemoBrokerProcess.Launch launch) throws IOException, InterruptedException {
         long best = Long.MAX_VALUE;
         long worst = 0;
         for (int i = 0; i < STARTS; i++) {
-            try (BrokerProcess broker = BrokerProcess.start(launch).awaitReady()) {
+            try (DemoBrokerProcess broker = DemoBrokerProcess.start(launch).awaitReady()) {
                 best = Math.min(best, broker.readyMs());
                 worst = Math.max(worst, broker.readyMs());
                 broker.terminate();
@@ -97,7 +97,7 @@ public final class DurableSendBenchmark implements Callable<Integer> {
         row("start to ready", "%d to %d ms in %d starts", best, worst, STARTS);
     }
 
-    private void measureIdle(BrokerProcess broker) throws IOException, InterruptedException {
+    private void measureIdle(DemoBrokerProcess broker) throws IOException, InterruptedException {
         // JIT compilation continues briefly after startup.
         new CountDownLatch(1).await(SETTLE_S, TimeUnit.SECONDS);
         long startMs = cpuMs(broker);
@@ -105,11 +105,11 @@ public final class DurableSendBenchmark implements Callable<Integer> {
         row("idle", "%d ms of processor time in %d s, %s resident", cpuMs(broker) - startMs, IDLE_S, resident(broker));
     }
 
-    private static long cpuMs(BrokerProcess broker) {
+    private static long cpuMs(DemoBrokerProcess broker) {
         return broker.process().info().totalCpuDuration().orElseThrow().toMillis();
     }
 
-    private static String resident(BrokerProcess broker) throws IOException {
+    private static String resident(DemoBrokerProcess broker) throws IOException {
         Path status = Path.of("/proc", Long.toString(broker.pid()), "status");
         for (String line : Files.readAllLines(status)) {
             if (line.startsWith("VmRSS:")) {

@@ -45,8 +45,8 @@ class KillSystemTest {
     @TempDir
     private Path directory;
 
-    private BrokerProcess.Launch launch;
-    private BrokerProcess broker;
+    private DemoBrokerProcess.Launch launch;
+    private DemoBrokerProcess broker;
 
     @AfterEach
     void endBroker() {
@@ -59,9 +59,9 @@ class KillSystemTest {
     void shouldKeepEveryGuaranteeWhenTheBrokerIsKilled(TestReporter reporter)
             throws IOException, InterruptedException, JMSException {
         reporter.publishEntry("seed", Long.toString(seed));
-        launch = new BrokerProcess.Launch(
+        launch = new DemoBrokerProcess.Launch(
                 EponaCli.class.getName(), directory, Ports.next(), SMALL_SEGMENTS, QuickJvm.options());
-        broker = BrokerProcess.start(launch).awaitReady();
+        broker = DemoBrokerProcess.start(launch).awaitReady();
         DurableListener.subscribe(newLoad(0), NEWS);
         for (int round = 0; round < ROUNDS; round++) {
             kill(round);
@@ -70,8 +70,8 @@ class KillSystemTest {
     }
 
     private void kill(int round) throws IOException, InterruptedException {
-        LoadContext load = newLoad(round * STREAMS_PER_ROUND);
-        WorkerGroup crew = startCrew(load);
+        DemoWorkerContext load = newLoad(round * STREAMS_PER_ROUND);
+        DemoWorkerGroup crew = startCrew(load);
         crew.awaitBegun();
         for (int kill = 0; kill < KILLS_PER_ROUND; kill++) {
             ConditionPoller.await(crew::hasFailed, random.nextInt(MAX_LOAD_MS));
@@ -82,7 +82,7 @@ class KillSystemTest {
         crew.stopProducers();
         crew.drain();
         crew.stopConsumers();
-        LedgerFindings findings = load.ledger().check();
+        DemoVerificationResult findings = load.ledger().check();
         String state = "seed=" + seed + " round=" + round + " " + findings + " failures=" + crew.failures();
         assertEquals(List.of(), crew.failures(), state);
         assertTrue(findings.isClean(), state);
@@ -90,7 +90,7 @@ class KillSystemTest {
     }
 
     /** The next kill may come at any moment, including during recovery or while clients resume. */
-    private void restartBroker(OutageTimer outage) throws IOException {
+    private void restartBroker(DemoOutageTimer outage) throws IOException {
         outage.brokerKilled(System.nanoTime());
         broker.kill();
         if (random.nextInt(4) == 0) {
@@ -98,33 +98,33 @@ class KillSystemTest {
             Files.deleteIfExists(directory.resolve("journal").resolve("checkpoint.epc"));
         }
         outage.brokerRestarted(System.nanoTime());
-        broker = BrokerProcess.start(launch);
+        broker = DemoBrokerProcess.start(launch);
     }
 
-    private LoadContext newLoad(int firstStreamId) {
-        OutageTimer outage = new OutageTimer();
-        return new LoadContext(
+    private DemoWorkerContext newLoad(int firstStreamId) {
+        DemoOutageTimer outage = new DemoOutageTimer();
+        return new DemoWorkerContext(
                 new EponaConnectionFactory("epona://127.0.0.1:" + launch.port()),
-                new DeliveryLedger(firstStreamId),
+                new DemoDeliveryLedger(firstStreamId),
                 outage,
-                new SendLatencies(outage),
+                new DemoSendLatencies(outage),
                 BODY_LENGTH,
                 0,
                 BATCH);
     }
 
-    private static WorkerGroup startCrew(LoadContext load) {
-        WorkerGroup crew = new WorkerGroup(load.ledger());
-        crew.startConsumer("auto", new AutoAcknowledgeConsumer(load, FIRST));
-        crew.startConsumer("transacted", new TransactedConsumer(load, SECOND));
+    private static DemoWorkerGroup startCrew(DemoWorkerContext load) {
+        DemoWorkerGroup crew = new DemoWorkerGroup(load.ledger());
+        crew.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, FIRST));
+        crew.startConsumer("transacted", new DemoTransactedConsumer(load, SECOND));
         crew.startConsumer("durable", new DurableListener(load, NEWS));
-        crew.startConsumer("group-1", new AutoAcknowledgeConsumer(load, GROUPS));
-        crew.startConsumer("group-2", new TransactedConsumer(load, GROUPS));
+        crew.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, GROUPS));
+        crew.startConsumer("group-2", new DemoTransactedConsumer(load, GROUPS));
         List<String> all = List.of(FIRST, SECOND, GROUPS, NEWS);
-        crew.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", all)));
+        crew.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", all)));
         List<String> queues = List.of(FIRST, SECOND);
-        crew.startProducer("batches-1", new TransactedProducer(load, load.streams("batches-1", queues)));
-        crew.startProducer("batches-2", new TransactedProducer(load, load.streams("batches-2", all)));
+        crew.startProducer("batches-1", new DemoTransactedProducer(load, load.streams("batches-1", queues)));
+        crew.startProducer("batches-2", new DemoTransactedProducer(load, load.streams("batches-2", all)));
         return crew;
     }
 }

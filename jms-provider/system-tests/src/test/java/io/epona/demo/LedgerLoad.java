@@ -21,24 +21,24 @@ public final class LedgerLoad implements AutoCloseable {
     /** More messages than can be in flight, so that some of them were sent after the wait began. */
     private static final int PROGRESS = 3 * BATCH;
 
-    private final DeliveryLedger ledger = new DeliveryLedger();
-    private final WorkerGroup crew = new WorkerGroup(ledger);
+    private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
+    private final DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
     private final AtomicLong longestPauseNs = new AtomicLong();
 
     /** Returns when all workers are connected. The names of their queues start with the prefix. */
     public LedgerLoad(ConnectionFactory factory, String prefix) throws InterruptedException {
-        OutageTimer outage = new OutageTimer();
-        LoadContext load =
-                new LoadContext(factory, ledger, outage, new SendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
+        DemoOutageTimer outage = new DemoOutageTimer();
+        DemoWorkerContext load =
+                new DemoWorkerContext(factory, ledger, outage, new DemoSendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
         List<String> queues = Stream.of("auto", "transacted", "groups")
                 .map(name -> "queue://" + prefix + name)
                 .toList();
-        crew.startConsumer("auto", new AutoAcknowledgeConsumer(load, queues.get(0)));
-        crew.startConsumer("transacted", new TransactedConsumer(load, queues.get(1)));
-        crew.startConsumer("group-1", new AutoAcknowledgeConsumer(load, queues.get(2)));
-        crew.startConsumer("group-2", new TransactedConsumer(load, queues.get(2)));
-        crew.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", queues)));
-        crew.startProducer("batches", new TransactedProducer(load, load.streams("batches", queues)));
+        crew.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, queues.get(0)));
+        crew.startConsumer("transacted", new DemoTransactedConsumer(load, queues.get(1)));
+        crew.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, queues.get(2)));
+        crew.startConsumer("group-2", new DemoTransactedConsumer(load, queues.get(2)));
+        crew.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", queues)));
+        crew.startProducer("batches", new DemoTransactedProducer(load, load.streams("batches", queues)));
         crew.startProducer("pauses", this::measurePauses);
         crew.awaitBegun();
     }
@@ -81,7 +81,7 @@ public final class LedgerLoad implements AutoCloseable {
         crew.stopProducers();
         crew.drain();
         crew.stopConsumers();
-        LedgerFindings findings = ledger.check();
+        DemoVerificationResult findings = ledger.check();
         assertEquals(List.of(), crew.failures(), () -> "clients have failed: " + findings);
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + findings);
         return findings.confirmed();

@@ -1,6 +1,6 @@
 package io.epona.demo;
 
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -33,7 +33,7 @@ final class SendProbe {
 
     /** Latencies of sequential blocking sends, in nanoseconds, while a consumer drains the queue. */
     Histogram blockingBesideConsumer() throws JMSException, InterruptedException {
-        LoadWorker consumer = LoadWorker.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
+        DemoWorkerThread consumer = DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
         try {
             return blocking();
         } finally {
@@ -47,7 +47,7 @@ final class SendProbe {
         Histogram times = new Histogram(SIGNIFICANT_DIGITS);
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-                MessageProducer producer = session.createProducer(DestinationUris.of(session, QUEUE))) {
+                MessageProducer producer = session.createProducer(DestinationUriParser.of(session, QUEUE))) {
             long measureNs = System.nanoTime() + durationNs;
             long endNs = measureNs + durationNs;
             for (long startNs = System.nanoTime(); startNs - endNs < 0; startNs = System.nanoTime()) {
@@ -63,14 +63,14 @@ final class SendProbe {
     /** Messages per second received while one producer keeps a window of unconfirmed sends. */
     double windowed() throws JMSException, InterruptedException {
         LongAdder received = new LongAdder();
-        LoadWorker consumer = LoadWorker.start("figures-consumer", isRunning -> consume(isRunning, received));
+        DemoWorkerThread consumer = DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, received));
         long countedFrom = 0;
         long measureNs = System.nanoTime() + durationNs;
         long countedNs = 0;
         Semaphore room = new Semaphore(WINDOW);
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-                MessageProducer producer = session.createProducer(DestinationUris.of(session, QUEUE))) {
+                MessageProducer producer = session.createProducer(DestinationUriParser.of(session, QUEUE))) {
             for (long nowNs = System.nanoTime(); nowNs - measureNs < durationNs; nowNs = System.nanoTime()) {
                 if (countedNs == 0 && nowNs - measureNs >= 0) {
                     countedFrom = received.sum();
@@ -97,10 +97,10 @@ final class SendProbe {
     private void consume(BooleanSupplier isRunning, LongAdder received) throws JMSException {
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(Session.DUPS_OK_ACKNOWLEDGE);
-                MessageConsumer consumer = session.createConsumer(DestinationUris.of(session, QUEUE))) {
+                MessageConsumer consumer = session.createConsumer(DestinationUriParser.of(session, QUEUE))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
-                if (consumer.receive(AutoAcknowledgeConsumer.POLL_MS) != null) {
+                if (consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS) != null) {
                     received.increment();
                 }
             }

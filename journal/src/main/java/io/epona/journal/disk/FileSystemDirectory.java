@@ -30,13 +30,13 @@ public final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new ChannelFile(FileChannel.open(
+        return new FileChannelDiskFile(FileChannel.open(
                 directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
     @Override
     public DiskFile openToRead(String name) throws IOException {
-        return new ChannelFile(FileChannel.open(directory.resolve(name), StandardOpenOption.READ));
+        return new FileChannelDiskFile(FileChannel.open(directory.resolve(name), StandardOpenOption.READ));
     }
 
     @Override

@@ -14,12 +14,12 @@ public final class SegmentBlockCache {
 
     private static final int WAYS = 4;
 
-    private final SegmentCatalog catalog;
+    private final JournalSegmentCatalog catalog;
     private final Block[] blocks;
     private final int setCount;
     private long useCount;
 
-    public SegmentBlockCache(SegmentCatalog catalog, int length) {
+    public SegmentBlockCache(JournalSegmentCatalog catalog, int length) {
         this.catalog = catalog;
         setCount = Math.max(1, length / (BLOCK_LENGTH * WAYS));
         blocks = new Block[setCount * WAYS];

@@ -1,21 +1,21 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.DisconnectInjector;
-import io.epona.perf.load.LoadOutcome;
-import io.epona.perf.load.LoadProgressListener;
-import io.epona.perf.load.LoadRun;
-import io.epona.perf.machine.HardwareLimits;
-import io.epona.perf.machine.MachineDescription;
-import io.epona.perf.machine.ProcessUsage;
-import io.epona.perf.machine.RunClock;
+import io.epona.perf.load.BenchmarkDisconnectInjector;
+import io.epona.perf.load.BenchmarkRawMeasurements;
+import io.epona.perf.load.BenchmarkProgressListener;
+import io.epona.perf.load.BenchmarkLoadRun;
+import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.machine.ProcessResourceUsage;
+import io.epona.perf.machine.BenchmarkClock;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.JmsConnectionSupplier;
-import io.epona.perf.provider.ProviderException;
-import io.epona.perf.provider.ProxiedConnections;
+import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.provider.BenchmarkProxiedConnections;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
-import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.BenchmarkWorkload;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class BenchmarkRunner {
     private static final int CUT_S = 7;
 
     private final BenchmarkTarget target;
-    private final JmsConnectionSupplier connector;
+    private final BenchmarkConnectionSupplier connector;
     private final List<String> arguments;
     private final Map<String, Object> machine;
 
@@ -43,30 +43,30 @@ final class BenchmarkRunner {
      * @param arguments the command line
      */
     BenchmarkRunner(BenchmarkTarget target, boolean isXa, Path data, List<String> arguments)
-            throws ProviderException, IOException {
+            throws BenchmarkProviderException, IOException {
         this.target = target;
         connector = target.connector(isXa);
         this.arguments = arguments;
-        machine = new LinkedHashMap<>(MachineDescription.describe(data));
+        machine = new LinkedHashMap<>(BenchmarkMachineDescription.describe(data));
         // Measure fsync now and on the same disk: it is the lower bound for a durable send.
         machine.put(
                 "fdatasync",
-                LatencySummary.of(new HardwareLimits(data, DISK_PROBE_MS).sync(DISK_PROBE_LENGTH))
+                LatencySummary.of(new HardwareLimitsBenchmark(data, DISK_PROBE_MS).sync(DISK_PROBE_LENGTH))
                         .shortMap());
     }
 
     /** Runs the workload. Not thread-safe. */
-    BenchmarkResult run(Workload workload, String label, List<LoadProgressListener> watchers)
-            throws ProviderException, IOException, JMSException, InterruptedException {
-        String startedAt = RunClock.timestamp();
+    BenchmarkResult run(BenchmarkWorkload workload, String label, List<BenchmarkProgressListener> watchers)
+            throws BenchmarkProviderException, IOException, JMSException, InterruptedException {
+        String startedAt = BenchmarkClock.timestamp();
         BrokerUsage usage = new BrokerUsage();
         int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        LoadProgressListener all = tick -> {
+        BenchmarkProgressListener all = tick -> {
             usage.onTick(tick);
             watchers.forEach(watcher -> watcher.onTick(tick));
         };
-        LoadOutcome outcome = workload.cutIntervalS() == 0
-                ? new LoadRun(connector, workload, number, all).run()
+        BenchmarkRawMeasurements outcome = workload.cutIntervalS() == 0
+                ? new BenchmarkLoadRun(connector, workload, number, all).run()
                 : runWithCuts(workload, number, all);
         return new BenchmarkResult(
                 label,
@@ -82,11 +82,11 @@ final class BenchmarkRunner {
                 usage.toMap());
     }
 
-    private LoadOutcome runWithCuts(Workload workload, int number, LoadProgressListener watcher)
-            throws ProviderException, IOException, JMSException, InterruptedException {
-        try (ProxiedConnections detours = target.proxiedConnections()) {
-            DisconnectInjector cutter = new DisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
-            return new LoadRun(connector, detours, workload, number, tick -> {
+    private BenchmarkRawMeasurements runWithCuts(BenchmarkWorkload workload, int number, BenchmarkProgressListener watcher)
+            throws BenchmarkProviderException, IOException, JMSException, InterruptedException {
+        try (BenchmarkProxiedConnections detours = target.proxiedConnections()) {
+            BenchmarkDisconnectInjector cutter = new BenchmarkDisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
+            return new BenchmarkLoadRun(connector, detours, workload, number, tick -> {
                         watcher.onTick(tick);
                         cutter.onTick(tick);
                     })
@@ -95,9 +95,9 @@ final class BenchmarkRunner {
     }
 
     /** Samples the broker's CPU and memory usage during the measurement. */
-    private final class BrokerUsage implements LoadProgressListener {
-        private ProcessUsage first;
-        private ProcessUsage last;
+    private final class BrokerUsage implements BenchmarkProgressListener {
+        private ProcessResourceUsage first;
+        private ProcessResourceUsage last;
 
         @Override
         public void onTick(Tick tick) {

@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.RunClock;
-import io.epona.perf.table.BenchmarkRows;
+import io.epona.perf.machine.BenchmarkClock;
+import io.epona.perf.table.BenchmarkTableDefinition;
 import io.epona.perf.table.BenchmarkTableRun;
 import io.epona.perf.table.BenchmarkTableSettings;
 import java.io.PrintWriter;
@@ -89,12 +89,12 @@ final class BenchmarkTableCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintWriter printer = spec.commandLine().getOut();
         if (isList) {
-            printer.println(BenchmarkRows.describe());
+            printer.println(BenchmarkTableDefinition.describe());
             printer.flush();
             return PerfExitCode.DONE;
         }
         PrintWriter err = spec.commandLine().getErr();
-        Path target = out == null ? Path.of("perf-results", RunClock.fileStamp() + "-table") : out;
+        Path target = out == null ? Path.of("perf-results", BenchmarkClock.fileStamp() + "-table") : out;
         BenchmarkTableSettings settings = new BenchmarkTableSettings(
                 rows,
                 peers,

@@ -1,10 +1,10 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.ConnectionFactorySpec;
-import io.epona.perf.provider.ProviderException;
-import io.epona.perf.provider.ProviderPreset;
-import io.epona.perf.provider.ProviderPresets;
+import io.epona.perf.provider.BenchmarkConnectionFactorySpec;
+import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.provider.BenchmarkProviderPreset;
+import io.epona.perf.provider.BenchmarkPresetRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,12 +61,12 @@ final class BenchmarkTargetOptions {
             description = "Data directory for a broker that the harness starts (default: the temporary directory).")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
-    BenchmarkTarget open() throws PerfCommandException, ProviderException, IOException {
+    BenchmarkTarget open() throws PerfCommandException, BenchmarkProviderException, IOException {
         return open(Map.of());
     }
 
     /** @param needed broker settings that the command requires; the harness must then start the broker itself */
-    BenchmarkTarget open(Map<String, String> needed) throws PerfCommandException, ProviderException, IOException {
+    BenchmarkTarget open(Map<String, String> needed) throws PerfCommandException, BenchmarkProviderException, IOException {
         if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
             throw new PerfCommandException(
                     PerfExitCode.USAGE,
@@ -78,9 +78,9 @@ final class BenchmarkTargetOptions {
                 throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
             }
             return BenchmarkTarget.connect(
-                    factory, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
+                    factory, new BenchmarkConnectionFactorySpec(files(), factory, url, properties, lookup));
         }
-        ProviderPreset preset = preset();
+        BenchmarkProviderPreset preset = preset();
         if (url == null && preset.isStartable()) {
             if (!properties.isEmpty()) {
                 throw new PerfCommandException(PerfExitCode.USAGE, "--property needs --url or --factory", null);
@@ -89,15 +89,15 @@ final class BenchmarkTargetOptions {
             all.putAll(settings);
             return BenchmarkTarget.start(preset.with(all), data);
         }
-        ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
+        BenchmarkConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
         Map<String, String> all = new LinkedHashMap<>(spec.properties());
         all.putAll(properties);
         return BenchmarkTarget.connect(
-                preset, new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
+                preset, new BenchmarkConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
     }
 
-    ProviderPreset preset() throws ProviderException {
-        return ProviderPresets.named(provider == null ? "epona" : provider);
+    BenchmarkProviderPreset preset() throws BenchmarkProviderException {
+        return BenchmarkPresetRegistry.named(provider == null ? "epona" : provider);
     }
 
     /** The data directory of a broker that the harness starts. */

@@ -1,13 +1,13 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.LoadProgressListener.Stage;
-import io.epona.perf.load.LoadProgressListener.Tick;
+import io.epona.perf.load.BenchmarkProgressListener.Stage;
+import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.JmsConnectionSupplier;
-import io.epona.perf.report.FigureFormat;
+import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.report.BenchmarkNumberFormat;
 import io.epona.perf.result.BenchmarkResult;
-import io.epona.perf.workload.Workload;
+import io.epona.perf.workload.BenchmarkWorkload;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -42,7 +42,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     private BenchmarkTargetOptions target;
 
     @Mixin
-    private WorkloadOptions workload;
+    private BenchmarkWorkloadOptions workload;
 
     @Option(names = "--rounds", defaultValue = "10", description = "Number of failovers (default: ${DEFAULT-VALUE}).")
     private int rounds;
@@ -81,7 +81,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Workload work = workload.toWorkload();
+        BenchmarkWorkload work = workload.toWorkload();
         List<Round> done = new ArrayList<>();
         try (BenchmarkTarget opened = target.open()) {
             BenchmarkBrokerProcess broker = opened.broker()
@@ -135,7 +135,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    private void fill(JmsConnectionSupplier connector) throws JMSException, IOException, InterruptedException {
+    private void fill(BenchmarkConnectionSupplier connector) throws JMSException, IOException, InterruptedException {
         Connection connection = connector.connect();
         try (Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             MessageProducer producer = session.createProducer(session.createQueue("perf_queued"));
@@ -156,9 +156,9 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     }
 
     private void show(Round round) {
-        print("sent before " + FigureFormat.rate(round.sentPerS()) + "/s, longest send "
-                + FigureFormat.ms(round.longestSendNs())
-                + " ms, longest end-to-end " + FigureFormat.ms(round.longestDeliveryNs()) + " ms, "
+        print("sent before " + BenchmarkNumberFormat.rate(round.sentPerS()) + "/s, longest send "
+                + BenchmarkNumberFormat.ms(round.longestSendNs())
+                + " ms, longest end-to-end " + BenchmarkNumberFormat.ms(round.longestDeliveryNs()) + " ms, "
                 + round.result().verification().text());
     }
 
@@ -170,7 +170,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     private static String median(List<Double> valuesNs) {
         List<Double> sorted = valuesNs.stream().sorted().toList();
         double sum = sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2);
-        return FigureFormat.ms(sum / 2) + " ms (" + FigureFormat.ms(sorted.get(0)) + " to "
-                + FigureFormat.ms(sorted.get(sorted.size() - 1)) + ")";
+        return BenchmarkNumberFormat.ms(sum / 2) + " ms (" + BenchmarkNumberFormat.ms(sorted.get(0)) + " to "
+                + BenchmarkNumberFormat.ms(sorted.get(sorted.size() - 1)) + ")";
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.report.FigureFormat;
-import io.epona.perf.report.TextTable;
+import io.epona.perf.report.BenchmarkNumberFormat;
+import io.epona.perf.report.BenchmarkTextTable;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
 import java.io.PrintWriter;
@@ -33,7 +33,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
     private BenchmarkTargetOptions target;
 
     @Mixin
-    private WorkloadOptions workload;
+    private BenchmarkWorkloadOptions workload;
 
     @Option(
             names = "--p99",
@@ -55,8 +55,8 @@ final class FindMaxRateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        TextTable table = new TextTable("rate, /s", "sent, /s", "p50, ms", "p99, ms", "");
-        MaxRateSearch search = new MaxRateSearch(start(), precision);
+        BenchmarkTextTable table = new BenchmarkTextTable("rate, /s", "sent, /s", "p50, ms", "p99, ms", "");
+        BenchmarkMaxRateSearch search = new BenchmarkMaxRateSearch(start(), precision);
         BenchmarkResult best = null;
         try (BenchmarkTarget opened = target.open()) {
             List<String> arguments = spec.commandLine().getParseResult().originalArgs();
@@ -64,7 +64,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
             while (!search.isDone()) {
                 double rate = search.next();
                 BenchmarkResult result = measurement.run(
-                        workload.toWorkload(rate), opened.name() + " at " + FigureFormat.rate(rate) + "/s", List.of());
+                        workload.toWorkload(rate), opened.name() + " at " + BenchmarkNumberFormat.rate(rate) + "/s", List.of());
                 boolean isGood = isWithinBound(result);
                 search.report(isGood);
                 best = isGood ? result : best;
@@ -74,7 +74,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
             }
         }
         out.print(table.text());
-        out.println("highest rate with p99 <= " + boundMs + " ms: " + FigureFormat.rate(search.highest()) + "/s");
+        out.println("highest rate with p99 <= " + boundMs + " ms: " + BenchmarkNumberFormat.rate(search.highest()) + "/s");
         out.flush();
         if (json != null && best != null) {
             best.writeTo(json);
@@ -97,10 +97,10 @@ final class FindMaxRateCommand implements Callable<Integer> {
 
     private List<String> row(double rate, BenchmarkResult result, boolean isGood) {
         return List.of(
-                FigureFormat.rate(rate),
-                FigureFormat.rate(result.rates().sentPerS()),
-                FigureFormat.ms(bounded(result).p50Ns()),
-                FigureFormat.ms(bounded(result).p99Ns()),
+                BenchmarkNumberFormat.rate(rate),
+                BenchmarkNumberFormat.rate(result.rates().sentPerS()),
+                BenchmarkNumberFormat.ms(bounded(result).p50Ns()),
+                BenchmarkNumberFormat.ms(bounded(result).p99Ns()),
                 isGood ? "" : result.mark().isEmpty() ? "TOO SLOW" : result.mark());
     }
 }

@@ -1,11 +1,11 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.HardwareLimits;
-import io.epona.perf.machine.MachineDescription;
-import io.epona.perf.report.FigureFormat;
-import io.epona.perf.report.TextTable;
+import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.report.BenchmarkNumberFormat;
+import io.epona.perf.report.BenchmarkTextTable;
 import io.epona.perf.result.LatencySummary;
-import io.epona.perf.result.ResultJson;
+import io.epona.perf.result.BenchmarkJsonCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,9 +64,9 @@ final class HardwareLimitsCommand implements Callable<Integer> {
             throw new PerfCommandException(
                     PerfExitCode.USAGE, "value not allowed: rate=" + ratePerS + " allowed=0..", null);
         }
-        HardwareLimits limits = new HardwareLimits(data, Math.round(durationS * MS_PER_S), ratePerS);
+        HardwareLimitsBenchmark limits = new HardwareLimitsBenchmark(data, Math.round(durationS * MS_PER_S), ratePerS);
         Map<String, Object> found = new LinkedHashMap<>();
-        TextTable table = new TextTable("limit, ms", "count", "p50", "p90", "p99", "p99.9", "max");
+        BenchmarkTextTable table = new BenchmarkTextTable("limit, ms", "count", "p50", "p90", "p99", "p99.9", "max");
         add(table, found, "fdatasync of 1 KiB", limits.sync(KIBI));
         add(table, found, "fdatasync of 64 KiB", limits.sync(64 * KIBI));
         add(table, found, "the same in a new file", limits.syncNew(64 * KIBI));
@@ -76,30 +76,30 @@ final class HardwareLimitsCommand implements Callable<Integer> {
         double bytesPerS = limits.sequentialBytesPerS();
         found.put("sequentialBytesPerS", bytesPerS);
         spec.commandLine().getOut().print(table.text());
-        spec.commandLine().getOut().println("sequential write: " + FigureFormat.rate(bytesPerS / MEGA) + " MB/s");
+        spec.commandLine().getOut().println("sequential write: " + BenchmarkNumberFormat.rate(bytesPerS / MEGA) + " MB/s");
         spec.commandLine().getOut().flush();
         if (json != null) {
             Map<String, Object> map = new LinkedHashMap<>();
             map.put("format", "epona-perf-limits/1");
             map.put("ratePerS", ratePerS);
             map.put("limits", found);
-            map.put("machine", MachineDescription.describe(data));
+            map.put("machine", BenchmarkMachineDescription.describe(data));
             Files.createDirectories(json.toAbsolutePath().getParent());
-            Files.writeString(json, ResultJson.write(map));
+            Files.writeString(json, BenchmarkJsonCodec.write(map));
         }
         return PerfExitCode.DONE;
     }
 
-    private static void add(TextTable table, Map<String, Object> found, String name, Histogram histogram) {
+    private static void add(BenchmarkTextTable table, Map<String, Object> found, String name, Histogram histogram) {
         LatencySummary summary = LatencySummary.of(histogram);
         found.put(name, summary.shortMap());
         table.add(List.of(
                 name,
                 Long.toString(summary.count()),
-                FigureFormat.ms(summary.p50Ns()),
-                FigureFormat.ms(summary.p90Ns()),
-                FigureFormat.ms(summary.p99Ns()),
-                FigureFormat.ms(summary.p999Ns()),
-                FigureFormat.ms(summary.maxNs())));
+                BenchmarkNumberFormat.ms(summary.p50Ns()),
+                BenchmarkNumberFormat.ms(summary.p90Ns()),
+                BenchmarkNumberFormat.ms(summary.p99Ns()),
+                BenchmarkNumberFormat.ms(summary.p999Ns()),
+                BenchmarkNumberFormat.ms(summary.maxNs())));
     }
 }

@@ -16,17 +16,17 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false,
         subcommands = {
-            RunWorkloadCommand.class,
+            RunBenchmarkCommand.class,
             BenchmarkTableCommand.class,
-            CompareResultsCommand.class,
+            CompareBenchmarkResultsCommand.class,
             FindMaxRateCommand.class,
             HardwareLimitsCommand.class,
-            FootprintCommand.class,
+            FootprintBenchmarkCommand.class,
             FailoverBenchmarkCommand.class,
             ReplayBenchmarkCommand.class,
             SearchBenchmarkCommand.class,
-            CountSyncsCommand.class,
-            ListProvidersCommand.class
+            CountFsyncsCommand.class,
+            ListBenchmarkProvidersCommand.class
         })
 public final class PerfCli implements Runnable {
     @Spec

@@ -1,18 +1,18 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.DestinationPreloader;
-import io.epona.perf.load.HistoryReplayLoad;
-import io.epona.perf.load.LoadOutcome;
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.BenchmarkDestinationPreloader;
+import io.epona.perf.load.BenchmarkReplayLoad;
+import io.epona.perf.load.BenchmarkRawMeasurements;
+import io.epona.perf.load.BenchmarkLoadRun;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.JmsConnectionSupplier;
-import io.epona.perf.workload.BodySizeDistribution;
-import io.epona.perf.workload.ConsumerWorkload;
-import io.epona.perf.workload.ProducerWorkload;
-import io.epona.perf.workload.Workload;
-import io.epona.perf.workload.WorkloadDestinations;
-import io.epona.perf.workload.WorkloadDuration;
-import io.epona.perf.workload.WorkloadMessages;
+import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.workload.MessageSizeDistribution;
+import io.epona.perf.workload.BenchmarkConsumerSettings;
+import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.BenchmarkDestinationSettings;
+import io.epona.perf.workload.BenchmarkDurationSettings;
+import io.epona.perf.workload.BenchmarkMessageSettings;
 import jakarta.jms.BytesMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
     private BenchmarkTargetOptions target;
 
     @Mixin
-    private FigureOutputOptions output;
+    private BenchmarkOutputOptions output;
 
     @Option(
             names = "--messages",
@@ -83,9 +83,9 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         try (BenchmarkTarget opened = target.open(Map.of("destinations." + TOPIC + ".retentionMs", "86400000"))) {
             // On a shared socket, the replay would block the live traffic (head-of-line blocking).
-            JmsConnectionSupplier connector = opened.connector("connectionsPerSocket=1");
+            BenchmarkConnectionSupplier connector = opened.connector("connectionsPerSocket=1");
             byte[] body = new byte[size];
-            DestinationPreloader.fill(
+            BenchmarkDestinationPreloader.fill(
                     connector,
                     session -> session.createTopic(TOPIC),
                     (session, number) -> {
@@ -96,12 +96,12 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
                     messages,
                     0);
             String past = TOPIC + "?from=start";
-            try (HistoryReplayLoad replayer = new HistoryReplayLoad(connector, past, messages)) {
+            try (BenchmarkReplayLoad replayer = new BenchmarkReplayLoad(connector, past, messages)) {
                 figures.put("replayed/s", replayer.stopAfter(Math.round((warmupS + durationS) * MS_PER_S)));
             }
-            LoadOutcome alone = live(connector, 1);
-            LoadOutcome beside;
-            try (HistoryReplayLoad replayer = new HistoryReplayLoad(connector, past, messages)) {
+            BenchmarkRawMeasurements alone = live(connector, 1);
+            BenchmarkRawMeasurements beside;
+            try (BenchmarkReplayLoad replayer = new BenchmarkReplayLoad(connector, past, messages)) {
                 beside = live(connector, 2);
                 figures.put("replayed/s, beside others", replayer.stop());
             }
@@ -112,17 +112,17 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    private LoadOutcome live(JmsConnectionSupplier connector, int number) throws Exception {
-        Workload workload = new Workload(
-                new ProducerWorkload(PRODUCERS, rate, 0, 0, true, 0),
-                new ConsumerWorkload(1, ConsumerWorkload.Acknowledge.AUTO, 1, true, false),
-                new WorkloadDestinations(false, 1),
-                new WorkloadMessages(BodySizeDistribution.parse("1024"), List.of(4), 0),
-                new WorkloadDuration(
+    private BenchmarkRawMeasurements live(BenchmarkConnectionSupplier connector, int number) throws Exception {
+        BenchmarkWorkload workload = new BenchmarkWorkload(
+                new BenchmarkProducerSettings(PRODUCERS, rate, 0, 0, true, 0),
+                new BenchmarkConsumerSettings(1, BenchmarkConsumerSettings.Acknowledge.AUTO, 1, true, false),
+                new BenchmarkDestinationSettings(false, 1),
+                new BenchmarkMessageSettings(MessageSizeDistribution.parse("1024"), List.of(4), 0),
+                new BenchmarkDurationSettings(
                         Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
                 false,
                 0);
-        return new LoadRun(connector, workload, number, tick -> {}).run();
+        return new BenchmarkLoadRun(connector, workload, number, tick -> {}).run();
     }
 
     private static void add(Map<String, Object> figures, String what, Histogram alone, Histogram beside) {

@@ -1,6 +1,6 @@
 package io.epona.perf.provider;
 
-import io.epona.perf.machine.ProcessUsage;
+import io.epona.perf.machine.ProcessResourceUsage;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -33,16 +33,16 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
 
     private static final int KILLED = 137;
 
-    private final ProviderPreset preset;
-    private final BrokerLaunchSpec launch;
+    private final BenchmarkProviderPreset preset;
+    private final BenchmarkBrokerLaunchSpec launch;
     private final Path directory;
     private final int port;
     private final List<Process> nodes = new ArrayList<>();
-    private final ConnectionFactorySpec factory;
+    private final BenchmarkConnectionFactorySpec factory;
     private double readyMs;
 
     private BenchmarkBrokerProcess(
-            ProviderPreset preset, BrokerLaunchSpec launch, Path directory, int port, ConnectionFactorySpec factory) {
+            BenchmarkProviderPreset preset, BenchmarkBrokerLaunchSpec launch, Path directory, int port, BenchmarkConnectionFactorySpec factory) {
         this.preset = preset;
         this.launch = launch;
         this.directory = directory;
@@ -54,14 +54,14 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
      * Starts an empty broker and waits until a client can connect.
      *
      * @param directory an empty data directory
-     * @throws ProviderException with the tail of the broker's output, if it does not start
+     * @throws BenchmarkProviderException with the tail of the broker's output, if it does not start
      */
-    public static BenchmarkBrokerProcess start(ProviderPreset preset, Path directory)
-            throws ProviderException, IOException {
+    public static BenchmarkBrokerProcess start(BenchmarkProviderPreset preset, Path directory)
+            throws BenchmarkProviderException, IOException {
         int port = FreePortRangeFinder.find(preset.portCount());
-        BrokerLaunchSpec launch = preset.launch(directory, port);
+        BenchmarkBrokerLaunchSpec launch = preset.launch(directory, port);
         // Create the factory first, so that the startup time excludes loading the client.
-        ConnectionFactorySpec factory = preset.factory(preset.url(port));
+        BenchmarkConnectionFactorySpec factory = preset.factory(preset.url(port));
         ConnectionFactory connections = factory.create();
         long startNs = System.nanoTime();
         BenchmarkBrokerProcess broker = new BenchmarkBrokerProcess(preset, launch, directory, port, factory);
@@ -76,7 +76,7 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
                 broker.pause(startNs + START_LIMIT_NS, null);
             }
             return broker;
-        } catch (ProviderException | IOException | RuntimeException e) {
+        } catch (BenchmarkProviderException | IOException | RuntimeException e) {
             broker.stop();
             throw e;
         }
@@ -93,7 +93,7 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
         return directory.resolve("broker" + node + ".log");
     }
 
-    private void awaitPort(long limitNs) throws ProviderException {
+    private void awaitPort(long limitNs) throws BenchmarkProviderException {
         while (leaderIndex() < 0) {
             pause(limitNs, null);
         }
@@ -144,7 +144,7 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
         nodes.set(node, startNode(node));
     }
 
-    private void awaitConnection(ConnectionFactory connections, long limitNs) throws ProviderException {
+    private void awaitConnection(ConnectionFactory connections, long limitNs) throws BenchmarkProviderException {
         while (true) {
             try {
                 Connection connection = connections.createConnection();
@@ -157,10 +157,10 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
         }
     }
 
-    private void pause(long limitNs, Exception last) throws ProviderException {
+    private void pause(long limitNs, Exception last) throws BenchmarkProviderException {
         boolean isAlive = nodes.stream().allMatch(Process::isAlive);
         if (!isAlive || System.nanoTime() - limitNs >= 0) {
-            throw new ProviderException(
+            throw new BenchmarkProviderException(
                     "broker did not start: provider=" + preset.name() + " alive=" + isAlive + " last=" + last
                             + " output=" + lastOutput(LOG_LINES, " | "),
                     last);
@@ -192,16 +192,16 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
     }
 
     /** The specification of a connection factory for this broker. */
-    public ConnectionFactorySpec factory() {
+    public BenchmarkConnectionFactorySpec factory() {
         return factory;
     }
 
     /** The total resource usage of all nodes so far. */
-    public ProcessUsage usage() throws IOException {
-        ProcessUsage sum = new ProcessUsage(System.nanoTime(), 0, 0);
+    public ProcessResourceUsage usage() throws IOException {
+        ProcessResourceUsage sum = new ProcessResourceUsage(System.nanoTime(), 0, 0);
         for (Process node : nodes) {
-            ProcessUsage usage = ProcessUsage.of(node.pid());
-            sum = new ProcessUsage(
+            ProcessResourceUsage usage = ProcessResourceUsage.of(node.pid());
+            sum = new ProcessResourceUsage(
                     usage.atNs(), sum.cpuNs() + usage.cpuNs(), sum.residentBytes() + usage.residentBytes());
         }
         return sum;

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /** The broker under test: either started by the harness or already running. */
 public final class BenchmarkTarget implements AutoCloseable {
     private final String name;
-    private final ConnectionFactorySpec factory;
-    private final ProviderPreset preset;
+    private final BenchmarkConnectionFactorySpec factory;
+    private final BenchmarkProviderPreset preset;
     private final Map<String, Object> description;
     private final BenchmarkBrokerProcess broker;
     private final Path directory;
@@ -22,8 +22,8 @@ public final class BenchmarkTarget implements AutoCloseable {
 
     private BenchmarkTarget(
             String name,
-            ConnectionFactorySpec factory,
-            ProviderPreset preset,
+            BenchmarkConnectionFactorySpec factory,
+            BenchmarkProviderPreset preset,
             Map<String, Object> description,
             BenchmarkBrokerProcess broker,
             Path directory) {
@@ -41,7 +41,7 @@ public final class BenchmarkTarget implements AutoCloseable {
      *
      * @param parent the parent of the new directory
      */
-    public static BenchmarkTarget start(ProviderPreset preset, Path parent) throws ProviderException, IOException {
+    public static BenchmarkTarget start(BenchmarkProviderPreset preset, Path parent) throws BenchmarkProviderException, IOException {
         Files.createDirectories(parent);
         Path directory = Files.createTempDirectory(parent, "perf-" + preset.name() + "-");
         BenchmarkBrokerProcess broker = null;
@@ -62,16 +62,16 @@ public final class BenchmarkTarget implements AutoCloseable {
     }
 
     /** Targets a running broker that matches a preset. */
-    public static BenchmarkTarget connect(ProviderPreset preset, ConnectionFactorySpec spec) {
+    public static BenchmarkTarget connect(BenchmarkProviderPreset preset, BenchmarkConnectionFactorySpec spec) {
         return connect(preset.name(), preset, spec);
     }
 
     /** Targets any running broker. */
-    public static BenchmarkTarget connect(String name, ConnectionFactorySpec spec) {
+    public static BenchmarkTarget connect(String name, BenchmarkConnectionFactorySpec spec) {
         return connect(name, null, spec);
     }
 
-    private static BenchmarkTarget connect(String name, ProviderPreset preset, ConnectionFactorySpec spec) {
+    private static BenchmarkTarget connect(String name, BenchmarkProviderPreset preset, BenchmarkConnectionFactorySpec spec) {
         Map<String, Object> description = new LinkedHashMap<>(spec.describe());
         description.put("preset", name);
         return new BenchmarkTarget(name, spec, preset, description, null, null);
@@ -86,22 +86,22 @@ public final class BenchmarkTarget implements AutoCloseable {
      * Loads the client.
      *
      * @param isXa whether to create XA connections
-     * @throws ProviderException if the client or its factory is not available
+     * @throws BenchmarkProviderException if the client or its factory is not available
      */
-    public JmsConnectionSupplier connector(boolean isXa) throws ProviderException {
+    public BenchmarkConnectionSupplier connector(boolean isXa) throws BenchmarkProviderException {
         if (!isXa) {
             return factory.create()::createConnection;
         }
-        ConnectionFactorySpec xaFactory = preset == null ? factory : factory.withClass(preset.xaFactoryClass());
+        BenchmarkConnectionFactorySpec xaFactory = preset == null ? factory : factory.withClass(preset.xaFactoryClass());
         return xaFactory.createXa()::createXAConnection;
     }
 
     /**
      * Loads the client with an additional Epona URL option.
      *
-     * @throws ProviderException as {@link #connector(boolean)}
+     * @throws BenchmarkProviderException as {@link #connector(boolean)}
      */
-    public JmsConnectionSupplier connector(String option) throws ProviderException {
+    public BenchmarkConnectionSupplier connector(String option) throws BenchmarkProviderException {
         String url = factory.url() + (factory.url().contains("?") ? "&" : "?") + option;
         return factory.withUrl(url).create()::createConnection;
     }
@@ -109,10 +109,10 @@ public final class BenchmarkTarget implements AutoCloseable {
     /**
      * Returns a connector whose connections can be cut.
      *
-     * @throws ProviderException if the URL has no host and port
+     * @throws BenchmarkProviderException if the URL has no host and port
      */
-    public ProxiedConnections proxiedConnections() throws ProviderException {
-        return new ProxiedConnections(factory);
+    public BenchmarkProxiedConnections proxiedConnections() throws BenchmarkProviderException {
+        return new BenchmarkProxiedConnections(factory);
     }
 
     /** Describes the target for the result file. */

@@ -1,6 +1,6 @@
 /**
  * The providers under test: creating their {@code ConnectionFactory}, fetching their jars, and starting their brokers
- * as child processes. {@link io.epona.perf.provider.ProviderPresets} lists the built-in providers; any other is specified by
+ * as child processes. {@link io.epona.perf.provider.BenchmarkPresetRegistry} lists the built-in providers; any other is specified by
  * class name or JNDI name.
  */
 package io.epona.perf.provider;

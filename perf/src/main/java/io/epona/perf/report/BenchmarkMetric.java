@@ -47,7 +47,7 @@ public record BenchmarkMetric(String name, boolean isRate, ToDoubleFunction<Benc
 
     /** Formats a value of this metric for a table. */
     public String text(double figure) {
-        return isRate ? FigureFormat.rate(figure) : FigureFormat.ms(figure);
+        return isRate ? BenchmarkNumberFormat.rate(figure) : BenchmarkNumberFormat.ms(figure);
     }
 
     /** The ratio to the baseline's value; not finite if the baseline has none. */

@@ -1,6 +1,6 @@
 package io.epona.perf.report;
 
-import io.epona.perf.load.LoadProgressListener;
+import io.epona.perf.load.BenchmarkProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import org.HdrHistogram.HistogramLogWriter;
  * Writes per-second latencies to an HdrHistogram interval log. The tags are {@code send} and {@code end-to-end},
  * prefixed with {@code warm-up-} during warm-up.
  */
-public final class LatencyIntervalLog implements LoadProgressListener, AutoCloseable {
+public final class LatencyIntervalLog implements BenchmarkProgressListener, AutoCloseable {
     private final HistogramLogWriter writer;
 
     /** @param file the log file; it and its parent directories are created */

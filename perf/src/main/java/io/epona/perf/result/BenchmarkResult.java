@@ -29,10 +29,10 @@ public record BenchmarkResult(
         Map<String, Object> provider,
         Map<String, Object> workload,
         Map<String, Object> machine,
-        MeasuredRates rates,
+        BenchmarkThroughput rates,
         LatencySummary sends,
         LatencySummary deliveries,
-        VerificationResult verification,
+        BenchmarkDeliveryCheckResult verification,
         Map<String, Object> broker) {
     private static final String FORMAT = "epona-perf-run/1";
 
@@ -69,7 +69,7 @@ public record BenchmarkResult(
     }
 
     /** @throws IllegalArgumentException if the object is not a result of this harness */
-    public static BenchmarkResult of(ResultFieldReader fields) {
+    public static BenchmarkResult of(BenchmarkJsonFieldReader fields) {
         if (!FORMAT.equals(fields.text("format"))) {
             throw new IllegalArgumentException(
                     "not a result of this harness: format=" + fields.text("format") + " expected=" + FORMAT);
@@ -81,21 +81,21 @@ public record BenchmarkResult(
                 fields.object("provider").map(),
                 fields.object("workload").map(),
                 fields.object("machine").map(),
-                MeasuredRates.of(fields.object("rates")),
+                BenchmarkThroughput.of(fields.object("rates")),
                 LatencySummary.of(fields.object("sendLatency")),
                 LatencySummary.of(fields.object("endToEndLatency")),
-                VerificationResult.of(fields.object("verification")),
+                BenchmarkDeliveryCheckResult.of(fields.object("verification")),
                 fields.object("broker").map());
     }
 
     /** Reads a file that {@link #writeTo} wrote. */
     public static BenchmarkResult read(Path file) throws IOException {
-        return of(new ResultFieldReader(file.toString(), ResultJson.readFile(file)));
+        return of(new BenchmarkJsonFieldReader(file.toString(), BenchmarkJsonCodec.readFile(file)));
     }
 
     /** Writes the result file, creating its parent directories. */
     public void writeTo(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
-        Files.writeString(file, ResultJson.write(toMap()));
+        Files.writeString(file, BenchmarkJsonCodec.write(toMap()));
     }
 }

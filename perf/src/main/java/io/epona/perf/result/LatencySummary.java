@@ -70,7 +70,7 @@ public record LatencySummary(
         return map;
     }
 
-    static LatencySummary of(ResultFieldReader fields) {
+    static LatencySummary of(BenchmarkJsonFieldReader fields) {
         return new LatencySummary(
                 fields.count("count"),
                 fields.count("meanNs"),

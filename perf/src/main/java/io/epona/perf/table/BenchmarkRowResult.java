@@ -11,7 +11,7 @@ import java.util.Map;
  * @param samples by contender; the first is Epona or, with {@code variants}, the baseline
  * @param floors the hardware limits measured before each round; empty if no goal needs them
  */
-record BenchmarkRowResult(BenchmarkRow row, Map<String, List<RunFigures>> samples, List<LatencyFloor> floors) {
+record BenchmarkRowResult(BenchmarkTableRow row, Map<String, List<BenchmarkRunFigures>> samples, List<LatencyFloor> floors) {
     List<String> contenders() {
         return List.copyOf(samples.keySet());
     }
@@ -27,9 +27,9 @@ record BenchmarkRowResult(BenchmarkRow row, Map<String, List<RunFigures>> sample
 
     /** How many of a contender's runs must not be quoted, with the first reason; empty if all may be. */
     String marks(String contender) {
-        List<RunFigures> all = samples.getOrDefault(contender, List.of());
+        List<BenchmarkRunFigures> all = samples.getOrDefault(contender, List.of());
         List<String> marks = all.stream()
-                .map(RunFigures::mark)
+                .map(BenchmarkRunFigures::mark)
                 .filter(mark -> !mark.isEmpty())
                 .toList();
         return marks.isEmpty() ? "" : marks.size() + " of " + all.size() + ": " + marks.get(0);

@@ -1,6 +1,6 @@
 package io.epona.perf.table;
 
-import io.epona.perf.report.TextTable;
+import io.epona.perf.report.BenchmarkTextTable;
 import java.util.List;
 
 /** Renders the benchmark table: one line per goal and peer, with medians, ranges, the ratio and the verdict. */
@@ -8,7 +8,7 @@ final class BenchmarkTableReport {
     private BenchmarkTableReport() {}
 
     static String markdown(List<BenchmarkRowResult> outcomes, BenchmarkTableSettings settings) {
-        TextTable table = new TextTable("row", "work", "figure", "own", "beside", "theirs", "measure", "goal", "");
+        BenchmarkTextTable table = new BenchmarkTextTable("row", "work", "figure", "own", "beside", "theirs", "measure", "goal", "");
         StringBuilder marks = new StringBuilder();
         for (BenchmarkRowResult outcome : outcomes) {
             for (PerformanceGoal goal : outcome.row().goals()) {
@@ -33,7 +33,7 @@ final class BenchmarkTableReport {
         return table.markdown() + "\n" + method + (marks.isEmpty() ? "" : "\n" + marks);
     }
 
-    private static void addLines(TextTable table, BenchmarkRowResult outcome, PerformanceGoal goal) {
+    private static void addLines(BenchmarkTextTable table, BenchmarkRowResult outcome, PerformanceGoal goal) {
         List<String> contenders = outcome.contenders();
         boolean isVariant = !outcome.row().variants().isEmpty();
         String first = contenders.get(0);
@@ -53,7 +53,7 @@ final class BenchmarkTableReport {
         }
     }
 
-    private static void add(TextTable table, BenchmarkRowResult outcome, PerformanceGoal goal, List<String> pair) {
+    private static void add(BenchmarkTextTable table, BenchmarkRowResult outcome, PerformanceGoal goal, List<String> pair) {
         String own = pair.get(0);
         String peer = pair.get(1);
         MedianAndRange mine = outcome.spread(own, goal.figure());

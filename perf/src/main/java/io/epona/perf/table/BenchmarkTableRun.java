@@ -1,9 +1,9 @@
 package io.epona.perf.table;
 
-import io.epona.perf.machine.HardwareLimits;
-import io.epona.perf.machine.MachineDescription;
-import io.epona.perf.machine.RunClock;
-import io.epona.perf.result.ResultJson;
+import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.machine.BenchmarkClock;
+import io.epona.perf.result.BenchmarkJsonCodec;
 import io.epona.perf.table.PerformanceGoal.LatencyFloor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class BenchmarkTableRun {
      * @param progress receives progress lines
      */
     public BenchmarkTableRun(BenchmarkTableSettings settings, String mainClass, Consumer<String> progress) {
-        this(settings, new ForkingCommandRunner(mainClass), progress, () -> floorOf(settings.data()));
+        this(settings, new ForkingPerfCommandRunner(mainClass), progress, () -> floorOf(settings.data()));
     }
 
     BenchmarkTableRun(
@@ -63,23 +63,23 @@ public final class BenchmarkTableRun {
      * @throws IllegalArgumentException if a selected row does not exist
      */
     public String run() throws IOException, InterruptedException {
-        List<BenchmarkRow> rows = BenchmarkRows.selected(settings.rows());
+        List<BenchmarkTableRow> rows = BenchmarkTableDefinition.selected(settings.rows());
         Files.createDirectories(settings.out());
         Files.createDirectories(settings.data());
         List<BenchmarkRowResult> outcomes = new ArrayList<>();
         String report = "";
-        for (BenchmarkRow row : rows) {
+        for (BenchmarkTableRow row : rows) {
             outcomes.add(measure(withRate(row)));
             // Write after each row, so that an interrupted run keeps its results.
             report = BenchmarkTableReport.markdown(outcomes, settings);
             Files.writeString(settings.out().resolve("table.md"), report);
-            Files.writeString(settings.out().resolve("table.json"), ResultJson.write(toMap(outcomes)));
+            Files.writeString(settings.out().resolve("table.json"), BenchmarkJsonCodec.write(toMap(outcomes)));
         }
         return report;
     }
 
     private static LatencyFloor floorOf(Path directory) throws IOException {
-        HardwareLimits limits = new HardwareLimits(directory, FLOOR_MS);
+        HardwareLimitsBenchmark limits = new HardwareLimitsBenchmark(directory, FLOOR_MS);
         return new LatencyFloor(
                 limits.sync(MESSAGE_LENGTH).getValueAtPercentile(MEDIAN) / NS_PER_MS,
                 limits.loopback().getValueAtPercentile(MEDIAN) / NS_PER_MS);
@@ -88,17 +88,17 @@ public final class BenchmarkTableRun {
     private Map<String, Object> toMap(List<BenchmarkRowResult> outcomes) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("format", "epona-perf-table/1");
-        map.put("writtenAt", RunClock.timestamp());
+        map.put("writtenAt", BenchmarkClock.timestamp());
         map.put("rounds", settings.rounds());
         map.put("warmupS", settings.warmupS());
         map.put("durationS", settings.durationS());
-        map.put("machine", MachineDescription.describe(settings.data()));
+        map.put("machine", BenchmarkMachineDescription.describe(settings.data()));
         map.put("rows", outcomes.stream().map(BenchmarkRowResult::toMap).toList());
         return map;
     }
 
     /** Returns the row at its configured rate, or else at half of the first peer's closed-loop rate. */
-    private BenchmarkRow withRate(BenchmarkRow row) throws IOException, InterruptedException {
+    private BenchmarkTableRow withRate(BenchmarkTableRow row) throws IOException, InterruptedException {
         if (row.halfRateOf().isEmpty()) {
             return row;
         }
@@ -107,7 +107,7 @@ public final class BenchmarkTableRun {
             return row.atRate(given);
         }
         String peer = settings.peers().isEmpty() ? OWN : settings.peers().get(0);
-        RunFigures most = runner.run(
+        BenchmarkRunFigures most = runner.run(
                 settings.command(row, peer, peer + " at most", List.of()),
                 settings.out().resolve("row" + row.id() + "-maximum-" + peer + ".json"),
                 process -> {});
@@ -116,9 +116,9 @@ public final class BenchmarkTableRun {
         return row.atRate(rate);
     }
 
-    private BenchmarkRowResult measure(BenchmarkRow row) throws IOException, InterruptedException {
+    private BenchmarkRowResult measure(BenchmarkTableRow row) throws IOException, InterruptedException {
         Map<String, List<String>> contenders = contenders(row);
-        Map<String, List<RunFigures>> samples = new LinkedHashMap<>();
+        Map<String, List<BenchmarkRunFigures>> samples = new LinkedHashMap<>();
         contenders.keySet().forEach(label -> samples.put(label, new ArrayList<>()));
         List<LatencyFloor> floors = new ArrayList<>();
         List<String> order = new ArrayList<>(contenders.keySet());
@@ -135,7 +135,7 @@ public final class BenchmarkTableRun {
                         + " roundTripMs=" + floor.roundTripMs());
             }
             boolean isInTurns = settings.isTimeSliced() && row.canBeTimeSliced();
-            for (Map.Entry<String, RunFigures> each :
+            for (Map.Entry<String, BenchmarkRunFigures> each :
                     (isInTurns ? runTimeSliced(row, runs) : runSequentially(runs)).entrySet()) {
                 samples.get(each.getKey()).add(each.getValue());
                 progress.accept("row " + row.id() + " round " + round + " " + each.getKey() + ": "
@@ -148,33 +148,33 @@ public final class BenchmarkTableRun {
     }
 
     /** One run of a contender. */
-    private record Run(BenchmarkRow row, String label, List<String> further, int round) {}
+    private record Run(BenchmarkTableRow row, String label, List<String> further, int round) {}
 
-    private RunFigures measure(Run run, BenchmarkTableSettings times, Consumer<ProcessHandle> onStarted)
+    private BenchmarkRunFigures measure(Run run, BenchmarkTableSettings times, Consumer<ProcessHandle> onStarted)
             throws IOException, InterruptedException {
         String provider = run.row.variants().isEmpty() ? run.label : OWN;
         List<String> command = times.command(run.row, provider, run.label, run.further);
         return runner.run(command, file(run.row, run.label, run.round), onStarted);
     }
 
-    private Map<String, RunFigures> runSequentially(Map<String, Run> runs) throws IOException, InterruptedException {
-        Map<String, RunFigures> samples = new LinkedHashMap<>();
+    private Map<String, BenchmarkRunFigures> runSequentially(Map<String, Run> runs) throws IOException, InterruptedException {
+        Map<String, BenchmarkRunFigures> samples = new LinkedHashMap<>();
         for (Map.Entry<String, Run> each : runs.entrySet()) {
             samples.put(each.getKey(), measure(each.getValue(), settings, process -> {}));
         }
         return samples;
     }
 
-    private Map<String, RunFigures> runTimeSliced(BenchmarkRow row, Map<String, Run> runs)
+    private Map<String, BenchmarkRunFigures> runTimeSliced(BenchmarkTableRow row, Map<String, Run> runs)
             throws IOException, InterruptedException {
         int count = runs.size();
-        Map<String, Future<RunFigures>> running = new LinkedHashMap<>();
-        Map<String, RunFigures> samples = new LinkedHashMap<>();
+        Map<String, Future<BenchmarkRunFigures>> running = new LinkedHashMap<>();
+        Map<String, BenchmarkRunFigures> samples = new LinkedHashMap<>();
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try (ProcessTimeSlicer turns = new ProcessTimeSlicer(count)) {
             runs.forEach((label, run) ->
                     running.put(label, threads.submit(() -> measure(run, settings.withTimes(count), turns::join))));
-            for (Map.Entry<String, Future<RunFigures>> each : running.entrySet()) {
+            for (Map.Entry<String, Future<BenchmarkRunFigures>> each : running.entrySet()) {
                 samples.put(each.getKey(), each.getValue().get().ofPart(count, !row.hasManyInFlight()));
             }
         } catch (ExecutionException e) {
@@ -185,7 +185,7 @@ public final class BenchmarkTableRun {
         return samples;
     }
 
-    private Map<String, List<String>> contenders(BenchmarkRow row) {
+    private Map<String, List<String>> contenders(BenchmarkTableRow row) {
         if (!row.variants().isEmpty()) {
             return row.variants();
         }
@@ -195,12 +195,12 @@ public final class BenchmarkTableRun {
         return contenders;
     }
 
-    private Path file(BenchmarkRow row, String label, int round) {
+    private Path file(BenchmarkTableRow row, String label, int round) {
         String name = "row" + row.id() + "-" + label.replaceAll("\\W+", "-") + "-" + round + ".json";
         return settings.out().resolve(name);
     }
 
-    private static String shown(BenchmarkRow row, RunFigures sample) {
+    private static String shown(BenchmarkTableRow row, BenchmarkRunFigures sample) {
         StringBuilder text = new StringBuilder();
         row.goals().stream()
                 .map(PerformanceGoal::figure)

@@ -42,10 +42,10 @@ public record BenchmarkTableSettings(
     }
 
     /** A command that measures a row with a provider. */
-    List<String> command(BenchmarkRow row, String provider, String label, List<String> further) {
+    List<String> command(BenchmarkTableRow row, String provider, String label, List<String> further) {
         List<String> command = new ArrayList<>(List.of(row.command(), "--provider", provider));
         command.addAll(List.of("--data", data.toString(), "--duration", Double.toString(durationS)));
-        if (row.command().equals(BenchmarkRow.RUN)) {
+        if (row.command().equals(BenchmarkTableRow.RUN)) {
             command.addAll(List.of("--warmup", Double.toString(warmupS), "--label", label));
         } else {
             command.addAll(List.of("--settle", Double.toString(warmupS)));

@@ -1,6 +1,6 @@
 package io.epona.perf.table;
 
-import io.epona.perf.report.FigureFormat;
+import io.epona.perf.report.BenchmarkNumberFormat;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
@@ -14,7 +14,7 @@ import java.util.stream.DoubleStream;
  */
 record MedianAndRange(double median, double min, double max, int count) {
     /** The spread of a figure over the samples that have it. */
-    static MedianAndRange of(List<RunFigures> samples, String figure) {
+    static MedianAndRange of(List<BenchmarkRunFigures> samples, String figure) {
         return of(samples.stream()
                 .filter(sample -> sample.figures().containsKey(figure))
                 .mapToDouble(sample -> sample.figures().get(figure)));
@@ -41,9 +41,9 @@ record MedianAndRange(double median, double min, double max, int count) {
             return "-";
         }
         boolean isRate = isRate(figure);
-        String middle = isRate ? FigureFormat.rate(median) : FigureFormat.significant(median);
-        String low = isRate ? FigureFormat.rate(min) : FigureFormat.significant(min);
-        String high = isRate ? FigureFormat.rate(max) : FigureFormat.significant(max);
+        String middle = isRate ? BenchmarkNumberFormat.rate(median) : BenchmarkNumberFormat.significant(median);
+        String low = isRate ? BenchmarkNumberFormat.rate(min) : BenchmarkNumberFormat.significant(min);
+        String high = isRate ? BenchmarkNumberFormat.rate(max) : BenchmarkNumberFormat.significant(max);
         return count == 1 ? middle : middle + " (" + low + " to " + high + ")";
     }
 }

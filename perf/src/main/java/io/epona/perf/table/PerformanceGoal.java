@@ -1,6 +1,6 @@
 package io.epona.perf.table;
 
-import io.epona.perf.report.FigureFormat;
+import io.epona.perf.report.BenchmarkNumberFormat;
 import java.util.Locale;
 
 /**
@@ -70,6 +70,6 @@ record PerformanceGoal(String figure, Kind kind, double bound) {
     }
 
     String text(double measure) {
-        return FigureFormat.ratio(measure) + (kind == Kind.AT_MOST ? "" : " x");
+        return BenchmarkNumberFormat.ratio(measure) + (kind == Kind.AT_MOST ? "" : " x");
     }
 }

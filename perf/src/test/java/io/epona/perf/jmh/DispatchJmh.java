@@ -1,7 +1,7 @@
 package io.epona.perf.jmh;
 
-import io.epona.broker.queue.DeliveryTarget;
-import io.epona.broker.queue.DispatchTurn;
+import io.epona.broker.queue.ConsumerDeliverySender;
+import io.epona.broker.queue.QueueDispatchTurn;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
 import io.epona.broker.queue.QueueEntryAttributes;
@@ -57,7 +57,7 @@ public class DispatchJmh {
     public void prepare() {
         queue = new MessageQueue(1, "orders", true, work -> {});
         for (int i = 0; i < consumers; i++) {
-            QueueConsumer taker = new QueueConsumer(queue, new DeliveryTarget() {
+            QueueConsumer taker = new QueueConsumer(queue, new ConsumerDeliverySender() {
                 @Override
                 public boolean isWritable() {
                     return true;
@@ -90,7 +90,7 @@ public class DispatchJmh {
         for (QueueConsumer taker : takers) {
             taker.addCredit(BATCH, BATCH * LENGTH);
         }
-        queue.dispatch(new DispatchTurn().begin(EVERYTHING, 0, BATCH, 1, queue::remove));
+        queue.dispatch(new QueueDispatchTurn().begin(EVERYTHING, 0, BATCH, 1, queue::remove));
         for (QueueConsumer taker : takers) {
             taker.takeInFlight(Long.MIN_VALUE, Long.MAX_VALUE, queue::remove);
         }

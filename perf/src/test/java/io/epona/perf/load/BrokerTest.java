@@ -3,8 +3,8 @@ package io.epona.perf.load;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.perf.provider.JmsConnectionSupplier;
-import io.epona.perf.workload.Workload;
+import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.protocol.Durability;
 import jakarta.jms.ConnectionFactory;
 import java.nio.file.Path;
@@ -40,11 +40,11 @@ abstract class BrokerTest {
         return new EponaConnectionFactory(broker.uri());
     }
 
-    LoadOutcome run(ConnectionFactory factory, Workload workload) throws Exception {
+    BenchmarkRawMeasurements run(ConnectionFactory factory, BenchmarkWorkload workload) throws Exception {
         return run(factory::createConnection, workload);
     }
 
-    LoadOutcome run(Workload workload) throws Exception {
+    BenchmarkRawMeasurements run(BenchmarkWorkload workload) throws Exception {
         return run(
                 workload.isXa()
                         ? new EponaXAConnectionFactory(broker.uri())::createXAConnection
@@ -52,7 +52,7 @@ abstract class BrokerTest {
                 workload);
     }
 
-    private LoadOutcome run(JmsConnectionSupplier connector, Workload workload) throws Exception {
-        return new LoadRun(connector, workload, runs.incrementAndGet(), tick -> {}).run();
+    private BenchmarkRawMeasurements run(BenchmarkConnectionSupplier connector, BenchmarkWorkload workload) throws Exception {
+        return new BenchmarkLoadRun(connector, workload, runs.incrementAndGet(), tick -> {}).run();
     }
 }

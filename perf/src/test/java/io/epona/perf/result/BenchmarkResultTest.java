@@ -30,26 +30,26 @@ class BenchmarkResultTest {
     void shouldRejectOtherFiles() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "other/1"))));
+                () -> BenchmarkResult.of(new BenchmarkJsonFieldReader("x.json", Map.of("format", "other/1"))));
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class,
-                () -> BenchmarkResult.of(new ResultFieldReader("x.json", Map.of("format", "epona-perf-run/1"))));
+                () -> BenchmarkResult.of(new BenchmarkJsonFieldReader("x.json", Map.of("format", "epona-perf-run/1"))));
         assertTrue(e.getMessage().contains("x.json.label"), e.getMessage());
-        assertThrows(IllegalArgumentException.class, () -> ResultJson.readObject("x.json", "{\"a\":"));
-        assertThrows(IllegalArgumentException.class, () -> ResultJson.readObject("x.json", "[1]"));
-        assertThrows(IllegalArgumentException.class, () -> ResultJson.readObject("x.json", ""));
+        assertThrows(IllegalArgumentException.class, () -> BenchmarkJsonCodec.readObject("x.json", "{\"a\":"));
+        assertThrows(IllegalArgumentException.class, () -> BenchmarkJsonCodec.readObject("x.json", "[1]"));
+        assertThrows(IllegalArgumentException.class, () -> BenchmarkJsonCodec.readObject("x.json", ""));
     }
 
     @Test
     void shouldMissARateByMoreThanAHundredth() {
-        assertFalse(new MeasuredRates(1000, 990, 0, 0, 1).isMissed());
-        assertTrue(new MeasuredRates(1000, 989, 0, 0, 1).isMissed());
-        assertFalse(new MeasuredRates(0, 1, 0, 0, 1).isMissed());
+        assertFalse(new BenchmarkThroughput(1000, 990, 0, 0, 1).isMissed());
+        assertTrue(new BenchmarkThroughput(1000, 989, 0, 0, 1).isMissed());
+        assertFalse(new BenchmarkThroughput(0, 1, 0, 0, 1).isMissed());
     }
 
     @Test
     void shouldNotQuoteWhatWasMissedOrNotVerified() {
-        BenchmarkResult missed = SampleResults.of("missed", new MeasuredRates(1000, 10, 10, 0, 1), 1);
+        BenchmarkResult missed = SampleResults.of("missed", new BenchmarkThroughput(1000, 10, 10, 0, 1), 1);
 
         assertFalse(missed.isQuotable());
         assertEquals("MISSED RATE", missed.mark());
@@ -58,7 +58,7 @@ class BenchmarkResultTest {
 
     @Test
     void shouldDescribeTheError() {
-        VerificationResult bad = new VerificationResult(
+        BenchmarkDeliveryCheckResult bad = new BenchmarkDeliveryCheckResult(
                 10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
 
         assertFalse(bad.isGood());

@@ -10,11 +10,11 @@ public final class SampleResults {
 
     /** A good result with two latencies, of which the greater is the maximum. */
     public static BenchmarkResult of(String label, double perS, long... latenciesNs) {
-        return of(label, new MeasuredRates(0, perS, perS, 0, 10), latenciesNs);
+        return of(label, new BenchmarkThroughput(0, perS, perS, 0, 10), latenciesNs);
     }
 
     /** A result with these rates. */
-    public static BenchmarkResult of(String label, MeasuredRates rates, long... latenciesNs) {
+    public static BenchmarkResult of(String label, BenchmarkThroughput rates, long... latenciesNs) {
         Histogram histogram = new Histogram(3);
         for (long ns : latenciesNs) {
             histogram.recordValue(ns);
@@ -30,7 +30,7 @@ public final class SampleResults {
                 rates,
                 summary,
                 summary,
-                new VerificationResult(10, 1, 9, 0, 0, 0, 0, 0, 2, 0, List.of(), List.of()),
+                new BenchmarkDeliveryCheckResult(10, 1, 9, 0, 0, 0, 0, 0, 2, 0, List.of(), List.of()),
                 Map.of("cpuPercent", 12.5));
     }
 }

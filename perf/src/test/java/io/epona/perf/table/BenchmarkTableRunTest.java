@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.perf.result.ResultJson;
+import io.epona.perf.result.BenchmarkJsonCodec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +39,7 @@ class BenchmarkTableRunTest {
                                     .filter(command -> command.equals(arguments))
                                     .count();
                             double value = figures.get(provider) * earlier;
-                            return new RunFigures(
+                            return new BenchmarkRunFigures(
                                     Map.of(
                                             "received/s", value,
                                             "sent/s", value,
@@ -154,7 +154,7 @@ class BenchmarkTableRunTest {
         assertEquals(table, Files.readString(directory.resolve("out/table.md")));
         assertEquals(
                 "epona-perf-table/1",
-                ResultJson.readFile(directory.resolve("out/table.json")).get("format"));
+                BenchmarkJsonCodec.readFile(directory.resolve("out/table.json")).get("format"));
     }
 
     @Test
@@ -163,17 +163,17 @@ class BenchmarkTableRunTest {
                 assertThrows(IllegalArgumentException.class, () -> run(List.of("99"), 1, Map.of(), ""));
 
         assertTrue(e.getMessage().contains("row=99 known=1,2,3,4,5,6,7-10,7-100"), e.getMessage());
-        assertEquals(2, BenchmarkRows.selected(List.of("7")).size());
-        assertEquals(1, BenchmarkRows.selected(List.of("1")).size());
-        assertEquals(16, BenchmarkRows.selected(List.of()).size());
+        assertEquals(2, BenchmarkTableDefinition.selected(List.of("7")).size());
+        assertEquals(1, BenchmarkTableDefinition.selected(List.of("1")).size());
+        assertEquals(16, BenchmarkTableDefinition.selected(List.of()).size());
     }
 
     @Test
     void shouldComputeTheMedianOfAnEvenNumberOfRuns() {
-        List<RunFigures> samples = List.of(
-                new RunFigures(Map.of("x", 4.0), ""),
-                new RunFigures(Map.of("x", 1.0), ""),
-                RunFigures.failed("no result"));
+        List<BenchmarkRunFigures> samples = List.of(
+                new BenchmarkRunFigures(Map.of("x", 4.0), ""),
+                new BenchmarkRunFigures(Map.of("x", 1.0), ""),
+                BenchmarkRunFigures.failed("no result"));
 
         assertEquals(new MedianAndRange(2.5, 1, 4, 2), MedianAndRange.of(samples, "x"));
         assertEquals("-", MedianAndRange.of(samples, "y").text("y"));

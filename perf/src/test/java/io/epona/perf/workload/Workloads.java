@@ -1,62 +1,62 @@
 package io.epona.perf.workload;
 
-import io.epona.perf.workload.ConsumerWorkload.Acknowledge;
+import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
 import java.util.List;
 
 /** Small workloads for tests, to be changed in one point each. */
 public record Workloads(
-        ProducerWorkload sending,
-        ConsumerWorkload consuming,
-        WorkloadDestinations places,
-        WorkloadMessages content,
-        WorkloadDuration span,
+        BenchmarkProducerSettings sending,
+        BenchmarkConsumerSettings consuming,
+        BenchmarkDestinationSettings places,
+        BenchmarkMessageSettings content,
+        BenchmarkDurationSettings span,
         boolean isXa) {
     /** One producer, one consumer, one queue, small messages, at most {@code messages} of them. */
     public static Workloads of(long messages) {
         return new Workloads(
-                new ProducerWorkload(1, 0, 0, 0, true, 10_000),
-                new ConsumerWorkload(1, Acknowledge.AUTO, 100, true, false),
-                new WorkloadDestinations(false, 1),
-                new WorkloadMessages(BodySizeDistribution.parse("100"), List.of(4), 0),
-                new WorkloadDuration(0, 20_000, messages, false, 3_000),
+                new BenchmarkProducerSettings(1, 0, 0, 0, true, 10_000),
+                new BenchmarkConsumerSettings(1, Acknowledge.AUTO, 100, true, false),
+                new BenchmarkDestinationSettings(false, 1),
+                new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 0),
+                new BenchmarkDurationSettings(0, 20_000, messages, false, 3_000),
                 false);
     }
 
     /** The workload. */
-    public Workload build() {
-        return new Workload(sending, consuming, places, content, span, isXa, 0);
+    public BenchmarkWorkload build() {
+        return new BenchmarkWorkload(sending, consuming, places, content, span, isXa, 0);
     }
 
     /** Replaces the producer settings. */
-    public Workloads with(ProducerWorkload other) {
+    public Workloads with(BenchmarkProducerSettings other) {
         return new Workloads(other, consuming, places, content, span, isXa);
     }
 
     /** Replaces the consumer settings. */
-    public Workloads with(ConsumerWorkload other) {
+    public Workloads with(BenchmarkConsumerSettings other) {
         return new Workloads(sending, other, places, content, span, isXa);
     }
 
     /** Replaces the destinations. */
-    public Workloads with(WorkloadDestinations other) {
+    public Workloads with(BenchmarkDestinationSettings other) {
         return new Workloads(sending, consuming, other, content, span, isXa);
     }
 
     /** Replaces the message content. */
-    public Workloads with(WorkloadMessages other) {
+    public Workloads with(BenchmarkMessageSettings other) {
         return new Workloads(sending, consuming, places, other, span, isXa);
     }
 
     /** Replaces the span. */
-    public Workloads with(WorkloadDuration other) {
+    public Workloads with(BenchmarkDurationSettings other) {
         return new Workloads(sending, consuming, places, content, other, isXa);
     }
 
     /** Uses XA transactions of this many messages for both producers and consumers. */
     public Workloads xa(int batch) {
         return new Workloads(
-                new ProducerWorkload(1, 0, 0, batch, true, 0),
-                new ConsumerWorkload(1, Acknowledge.TRANSACTED, batch, false, false),
+                new BenchmarkProducerSettings(1, 0, 0, batch, true, 0),
+                new BenchmarkConsumerSettings(1, Acknowledge.TRANSACTED, batch, false, false),
                 places,
                 content,
                 span,

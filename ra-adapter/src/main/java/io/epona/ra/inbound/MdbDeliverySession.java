@@ -1,6 +1,6 @@
 package io.epona.ra.inbound;
 
-import io.epona.ra.config.PropertyValues;
+import io.epona.ra.config.AdapterPropertyValues;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
@@ -24,8 +24,8 @@ final class MdbDeliverySession implements MessageListener {
 
     private final MessageEndpointFactory endpoints;
     private final String bean;
-    private final ActivationStopSignal stop;
-    private final DeliveryFailureLog faults;
+    private final MdbStopSignal stop;
+    private final MdbDeliveryFailureLog faults;
     private final Session session;
     /** Null without a transaction. */
     private final XAResource resource;
@@ -35,8 +35,8 @@ final class MdbDeliverySession implements MessageListener {
     private MdbDeliverySession(
             MessageEndpointFactory endpoints,
             String bean,
-            ActivationStopSignal stop,
-            DeliveryFailureLog faults,
+            MdbStopSignal stop,
+            MdbDeliveryFailureLog faults,
             Session session,
             XAResource resource) {
         this.endpoints = endpoints;
@@ -74,12 +74,12 @@ final class MdbDeliverySession implements MessageListener {
             MdbDestination source,
             MessageEndpointFactory endpoints,
             String bean,
-            ActivationStopSignal stop,
-            DeliveryFailureLog faults,
+            MdbStopSignal stop,
+            MdbDeliveryFailureLog faults,
             UnaryOperator<XAResource> resources)
             throws JMSException, ResourceException {
         boolean isTransacted = isTransacted(endpoints);
-        boolean isDupsOk = PropertyValues.is(source.spec().acknowledgeMode(), PropertyValues.DUPS_OK);
+        boolean isDupsOk = AdapterPropertyValues.is(source.spec().acknowledgeMode(), AdapterPropertyValues.DUPS_OK);
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
@@ -139,7 +139,7 @@ final class MdbDeliverySession implements MessageListener {
         try {
             ((MessageListener) endpoint).onMessage(message);
         } catch (RuntimeException e) {
-            throw new UndeliveredException("bean failed: cause=" + e.getMessage());
+            throw new MdbRedeliveryException("bean failed: cause=" + e.getMessage());
         }
     }
 
@@ -153,7 +153,7 @@ final class MdbDeliverySession implements MessageListener {
                 faults.report("server cannot begin a transaction", e);
             }
             if (!stop.awaitRetry()) {
-                throw new UndeliveredException("bean is being stopped");
+                throw new MdbRedeliveryException("bean is being stopped");
             }
             renewEndpoint();
         }

@@ -1,12 +1,12 @@
 package io.epona.ra.inbound;
 
-import static io.epona.ra.config.PropertyValues.isEmpty;
+import static io.epona.ra.config.AdapterPropertyValues.isEmpty;
 
 import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import io.epona.ra.config.PropertyValues;
+import io.epona.ra.config.AdapterPropertyValues;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -27,7 +27,7 @@ import javax.naming.NamingException;
  * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's destination
  */
 public record MdbDestination(
-        ActivationConfig spec, String subscription, EponaDestination destination, boolean isUnbound) {
+        MdbActivationConfig spec, String subscription, EponaDestination destination, boolean isUnbound) {
     /**
      * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only during
      * endpoint activation.
@@ -35,7 +35,7 @@ public record MdbDestination(
      * @throws NamingException if a JNDI name is not bound, as yet
      * @throws InvalidPropertyException if the properties name no destination that the bean can consume from
      */
-    static MdbDestination of(ActivationConfig spec, MdbDeclaration bean)
+    static MdbDestination of(MdbActivationConfig spec, MdbMetadata bean)
             throws NamingException, InvalidPropertyException {
         MdbDestination source;
         try {
@@ -45,21 +45,21 @@ public record MdbDestination(
         }
         EponaDestination found = source.destination;
         if (spec.destinationType() != null && spec.isTopic() == found.isQueue()) {
-            throw PropertyValues.contradiction("destinationType=" + spec.destinationType(), "destination=" + found);
+            throw AdapterPropertyValues.contradiction("destinationType=" + spec.destinationType(), "destination=" + found);
         } else if (found.isQueue() && spec.needsTopic()) {
             throw new InvalidPropertyException("a queue has no subscriptions: name a topic, with destinationType="
-                    + PropertyValues.TOPIC + ": destination=" + found);
+                    + AdapterPropertyValues.TOPIC + ": destination=" + found);
         }
         return source;
     }
 
     /** Whether only a thread with the bean's naming context can look the destination up. */
-    static boolean hasScopedName(ActivationConfig spec, MdbDeclaration bean) {
+    static boolean hasScopedName(MdbActivationConfig spec, MdbMetadata bean) {
         return Stream.of(spec.destinationLookup(), spec.destination(), bean.mappedName())
                 .anyMatch(name -> name != null && name.matches("java:(app|module|comp)/.*"));
     }
 
-    private static MdbDestination resolve(ActivationConfig spec, MdbDeclaration bean, String subscription)
+    private static MdbDestination resolve(MdbActivationConfig spec, MdbMetadata bean, String subscription)
             throws NamingException, InvalidPropertyException {
         String name = spec.destination();
         if (!isEmpty(spec.destinationLookup())) {

@@ -59,7 +59,7 @@ public final class PooledConnectionSource {
     void checkMode(int mode) throws JMSException {
         if (mode < Session.SESSION_TRANSACTED || mode > Session.DUPS_OK_ACKNOWLEDGE) {
             throw new JMSException("session mode not allowed: mode=" + mode + " allowed=0..3");
-        } else if (pool instanceof UnpooledConnections
+        } else if (pool instanceof UnpooledConnectionAllocator
                 && (mode == Session.SESSION_TRANSACTED || mode == Session.CLIENT_ACKNOWLEDGE)) {
             throw new JMSException("the resource adapter has no local transactions or client acknowledgement: mode="
                     + mode + " remedy=\"outside a server use io.epona.jms.EponaConnectionFactory\"");

@@ -9,13 +9,13 @@ package io.epona.testing.driver;
  */
 public record ModelMessage(
         String id,
-        DestinationAddress destination,
+        ModelDestinationName destination,
         boolean isPersistent,
         int priority,
         long deliveryTimeMs,
         long expirationMs,
         ModelMessageProperties labels,
-        SeededBody body) {
+        SeededTestMessageBody body) {
     public static final String ID = "id";
     public static final int DEFAULT_PRIORITY = 4;
 
@@ -29,7 +29,7 @@ public record ModelMessage(
     }
 
     /** The same message in another queue. */
-    public ModelMessage movedTo(DestinationAddress queue, long newExpirationMs) {
+    public ModelMessage movedTo(ModelDestinationName queue, long newExpirationMs) {
         return new ModelMessage(id, queue, isPersistent, priority, deliveryTimeMs, newExpirationMs, labels, body);
     }
 

@@ -1,27 +1,27 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelTestObservedDelivery;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Models browsing, and the purging, moving and rescheduling of a queue's messages. */
 public final class BulkOperationsModel {
-    private final TopologyModel topology;
+    private final DestinationTopologyModel topology;
 
-    BulkOperationsModel(TopologyModel topology) {
+    BulkOperationsModel(DestinationTopologyModel topology) {
         this.topology = topology;
     }
 
-    private Stream<ModelMessageCopy> selected(DestinationAddress queue, ModelSelector selector) {
+    private Stream<ModelMessageCopy> selected(ModelDestinationName queue, ModelSelector selector) {
         return topology.find(queue).queue.inDeliveryOrder().stream().filter(copy -> selector.selects(copy.message()));
     }
 
     /** A browser sees messages in flight, too, but none that has expired or waits for its first delivery. */
-    public void checkBrowsed(DestinationAddress queue, ModelSelector selector, List<ObservedDelivery> browsed) {
+    public void checkBrowsed(ModelDestinationName queue, ModelSelector selector, List<ModelTestObservedDelivery> browsed) {
         List<ModelMessageCopy> expected = selected(queue, selector)
                 .filter(copy -> !copy.isExpired(topology.nowMs) && !(copy.isWaiting() && copy.deliveryCount == 0))
                 .toList();
@@ -29,11 +29,11 @@ public final class BulkOperationsModel {
         ModelViolation.unless(expected.size() == browsed.size(), "browser sees other messages", details);
         for (int i = 0; i < expected.size(); i++) {
             ModelViolation.unless(expected.get(i).matches(browsed.get(i)), "browser sees other messages", details);
-            DispatchRules.checkContent(expected.get(i), browsed.get(i));
+            ModelDispatchRules.checkContent(expected.get(i), browsed.get(i));
         }
     }
 
-    private List<ModelMessageCopy> sweepable(DestinationAddress queue, ModelSelector selector, int limit) {
+    private List<ModelMessageCopy> sweepable(ModelDestinationName queue, ModelSelector selector, int limit) {
         return selected(queue, selector)
                 .filter(copy -> !copy.isInFlight())
                 .limit(limit)
@@ -41,20 +41,20 @@ public final class BulkOperationsModel {
     }
 
     /** @return how many messages it takes */
-    public int purge(DestinationAddress queue, ModelSelector selector, int limit) {
+    public int purge(ModelDestinationName queue, ModelSelector selector, int limit) {
         List<ModelMessageCopy> taken = sweepable(queue, selector, limit);
         taken.forEach(ModelMessageCopy::remove);
         return taken.size();
     }
 
     /** @return how many messages it takes */
-    public int move(DestinationAddress queue, DestinationAddress target, ModelSelector selector, int limit) {
+    public int move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         List<ModelMessageCopy> taken = sweepable(queue, selector, limit);
         for (ModelMessageCopy copy : taken) {
             ModelMessage moved = copy.message().movedTo(target, copy.message().expirationMs());
             long dueMs = copy.isWaiting() ? copy.dueMs : 0;
             copy.remove();
-            MessageArrival arrival = new MessageArrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
+            ModelMessageArrival arrival = new ModelMessageArrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
             arrival.isMarkOptional = copy.arrival.isMarkOptional;
             topology.publish(arrival, null);
         }
@@ -62,7 +62,7 @@ public final class BulkOperationsModel {
     }
 
     /** Whether the queue has messages that wait for their first delivery. */
-    public boolean hasDelayed(DestinationAddress queue) {
+    public boolean hasDelayed(ModelDestinationName queue) {
         return selected(queue, ModelSelector.ALL).anyMatch(copy -> copy.state == ModelMessageCopy.State.DELAYED);
     }
 
@@ -70,7 +70,7 @@ public final class BulkOperationsModel {
      * @param dueMs 0 for at once, negative to cancel the messages
      * @return how many messages were waiting
      */
-    public int reschedule(DestinationAddress queue, ModelSelector selector, long dueMs) {
+    public int reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
         List<ModelMessageCopy> waiting =
                 selected(queue, selector).filter(ModelMessageCopy::isWaiting).toList();
         for (ModelMessageCopy copy : waiting) {

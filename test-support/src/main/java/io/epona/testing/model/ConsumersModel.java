@@ -1,19 +1,19 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The consumers of all clients, and the subscriptions that they create. */
 public final class ConsumersModel {
-    private final TopologyModel topology;
+    private final DestinationTopologyModel topology;
     private final MessageLifecycleModel lifecycle;
     private final Map<Integer, ModelConsumer> byId = new LinkedHashMap<>();
 
-    ConsumersModel(TopologyModel topology, MessageLifecycleModel lifecycle) {
+    ConsumersModel(DestinationTopologyModel topology, MessageLifecycleModel lifecycle) {
         this.topology = topology;
         this.lifecycle = lifecycle;
     }
@@ -24,7 +24,7 @@ public final class ConsumersModel {
         return List.copyOf(byId.values());
     }
 
-    public List<ModelConsumer> of(SessionId session) {
+    public List<ModelConsumer> of(ModelSessionId session) {
         return all().stream().filter(each -> each.session().equals(session)).toList();
     }
 
@@ -38,7 +38,7 @@ public final class ConsumersModel {
     }
 
     /** The source that the consumer would join; null if it would create a subscription or be rejected. */
-    public ModelQueue existingSource(ConsumerSpec spec) {
+    public ModelQueue existingSource(ModelConsumerSpec spec) {
         if (!spec.destination().isTopic()) {
             ModelDestination queue = topology.find(spec.destination());
             return queue == null ? null : queue.queue;
@@ -47,7 +47,7 @@ public final class ConsumersModel {
         return named != null && hasTerms(named, spec) ? named : null;
     }
 
-    private ModelQueue named(ConsumerSpec spec) {
+    private ModelQueue named(ModelConsumerSpec spec) {
         if (spec.kind().isDurable()) {
             return topology.durableSubscription(spec.session().client(), spec.subscription());
         }
@@ -60,14 +60,14 @@ public final class ConsumersModel {
                 .orElse(null);
     }
 
-    private static boolean hasTerms(ModelQueue subscription, ConsumerSpec spec) {
+    private static boolean hasTerms(ModelQueue subscription, ModelConsumerSpec spec) {
         return subscription.terms.kind() == spec.kind()
                 && subscription.address.equals(spec.destination())
                 && subscription.terms.selector() == spec.selector()
                 && subscription.terms.isNoLocal() == spec.isNoLocal();
     }
 
-    public boolean canOpen(ConsumerSpec spec) {
+    public boolean canOpen(ModelConsumerSpec spec) {
         ModelQueue named = spec.destination().isTopic() ? named(spec) : null;
         if (named == null) {
             return topology.isUsable(spec.destination());
@@ -78,12 +78,12 @@ public final class ConsumersModel {
     }
 
     /** Whether the consumer would be rejected although its topic is missing, which the broker may create first. */
-    public boolean createsTopicInVain(ConsumerSpec spec) {
+    public boolean createsTopicInVain(ModelConsumerSpec spec) {
         return !canOpen(spec) && topology.find(spec.destination()) == null && topology.isUsable(spec.destination());
     }
 
     /** A durable subscription with different settings is replaced. */
-    ModelConsumer open(ConsumerSpec spec, ModelConnectionId sender) {
+    ModelConsumer open(ModelConsumerSpec spec, ModelConnectionId sender) {
         topology.create(spec.destination());
         ModelQueue source = existingSource(spec);
         if (source == null) {
@@ -133,9 +133,9 @@ public final class ConsumersModel {
     }
 
     /** Moves messages to a new, closed consumer of another session. */
-    public void load(List<ModelMessageCopy> copies, List<ObservedDelivery> renamed, SessionId session) {
+    public void load(List<ModelMessageCopy> copies, List<ModelTestObservedDelivery> renamed, ModelSessionId session) {
         ModelConsumer from = copies.get(0).holder;
-        ConsumerSpec spec = new ConsumerSpec(
+        ModelConsumerSpec spec = new ModelConsumerSpec(
                 renamed.get(0).consumer(),
                 session,
                 from.spec.destination(),
@@ -144,7 +144,7 @@ public final class ConsumersModel {
                 from.spec.subscription(),
                 from.spec.isNoLocal(),
                 0,
-                ConsumerSpec.NOW);
+                ModelConsumerSpec.NOW);
         ModelConsumer loaded = new ModelConsumer(spec, from.source);
         loaded.isClosed = true;
         byId.put(spec.id(), loaded);

@@ -1,6 +1,6 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelDestinationName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,14 +10,14 @@ import java.util.Set;
 
 /** Models requeueing, delayed delivery, and the ways in which a message leaves its queue without being consumed. */
 final class MessageLifecycleModel {
-    private final TopologyModel topology;
+    private final DestinationTopologyModel topology;
     /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
     private final Set<ModelQueue> keyedArrivals = new HashSet<>();
 
     private final Set<ModelQueue> keyedDepartures = new HashSet<>();
     private final Set<ModelQueue> expiries = new HashSet<>();
 
-    MessageLifecycleModel(TopologyModel topology) {
+    MessageLifecycleModel(DestinationTopologyModel topology) {
         this.topology = topology;
     }
 
@@ -43,7 +43,7 @@ final class MessageLifecycleModel {
         ModelDestinationPolicy policy = topology.policy(copy.source.address);
         if (copy.isExpired(topology.nowMs)) {
             expire(copy);
-        } else if (reason == Return.SEEN && TopologyModel.reaches(copy.deliveryCount, limit)) {
+        } else if (reason == Return.SEEN && DestinationTopologyModel.reaches(copy.deliveryCount, limit)) {
             deadLetter(copy, policy.queueOf("deadLetterQueue"), "maxDeliveries");
         } else if (copy.isSuperseded) {
             copy.remove();
@@ -54,7 +54,7 @@ final class MessageLifecycleModel {
     }
 
     /** 0 for no limit. */
-    private long maxDeliveries(DestinationAddress address) {
+    private long maxDeliveries(ModelDestinationName address) {
         ModelDestinationPolicy policy = topology.policy(address);
         if (address.equals(policy.queueOf("deadLetterQueue"))) {
             return 0;
@@ -66,7 +66,7 @@ final class MessageLifecycleModel {
         return isExempt ? 0 : policy.number("maxDeliveries");
     }
 
-    private boolean isNamedForDeadLetters(DestinationAddress queue) {
+    private boolean isNamedForDeadLetters(ModelDestinationName queue) {
         return topology.destinations.keySet().stream()
                 .map(topology::policy)
                 .anyMatch(policy ->
@@ -79,15 +79,15 @@ final class MessageLifecycleModel {
     }
 
     /** @param queue null to drop it */
-    private void deadLetter(ModelMessageCopy copy, DestinationAddress queue, String cause) {
+    private void deadLetter(ModelMessageCopy copy, ModelDestinationName queue, String cause) {
         long dueMs = copy.isWaiting() && copy.dueMs > topology.nowMs ? copy.dueMs : 0;
         copy.remove();
         if (isKeyed(copy)) {
             keyedDepartures.add(copy.source);
         }
         if (queue != null) {
-            MessageArrival moved =
-                    new MessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
+            ModelMessageArrival moved =
+                    new ModelMessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
             // A non-durable subscription may mark messages from history only as it delivers them.
             moved.isMarkOptional = copy.arrival.isMarkOptional || moved.isReplayed && !copy.source.isDurable();
             topology.unordered.addAll(topology.publish(moved, null));
@@ -166,7 +166,7 @@ final class MessageLifecycleModel {
 
     /** Applies the limits that remove the oldest ready messages; whether any went. */
     boolean evict(ModelQueue source) {
-        Map<DestinationAddress, List<ModelMessageCopy>> readyByOrigin = new LinkedHashMap<>();
+        Map<ModelDestinationName, List<ModelMessageCopy>> readyByOrigin = new LinkedHashMap<>();
         for (ModelMessageCopy copy : source.copies) {
             if (copy.state == ModelMessageCopy.State.READY) {
                 readyByOrigin
@@ -195,9 +195,9 @@ final class MessageLifecycleModel {
     }
 
     private boolean isOverLimit(ModelDestinationPolicy policy, List<ModelMessageCopy> ready) {
-        return TopologyModel.reaches(ready.size() - 1, policy.number("maxMessages"))
-                || ready.size() > 1 && TopologyModel.reaches(TopologyModel.bytesOf(ready), policy.number("maxBytes"))
-                || TopologyModel.reaches(topology.nowMs - ready.get(0).arrivalMs, policy.number("maxAgeMs"));
+        return DestinationTopologyModel.reaches(ready.size() - 1, policy.number("maxMessages"))
+                || ready.size() > 1 && DestinationTopologyModel.reaches(DestinationTopologyModel.bytesOf(ready), policy.number("maxBytes"))
+                || DestinationTopologyModel.reaches(topology.nowMs - ready.get(0).arrivalMs, policy.number("maxAgeMs"));
     }
 
     private static boolean movesAtLimit(ModelDestinationPolicy policy) {
@@ -210,7 +210,7 @@ final class MessageLifecycleModel {
 
     /** The test's chains are shorter than the 16 queues that the broker follows. */
     private boolean isOnCycle(ModelDestinationPolicy start) {
-        Set<DestinationAddress> visited = new HashSet<>();
+        Set<ModelDestinationName> visited = new HashSet<>();
         ModelDestinationPolicy policy = start;
         while (movesAtLimit(policy) && visited.add(policy.address())) {
             policy = topology.policy(policy.queueOf("deadLetterQueue"));

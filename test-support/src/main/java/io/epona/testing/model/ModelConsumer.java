@@ -1,13 +1,13 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A consumer in the model. A closed one remains until its session has settled its unacknowledged messages. */
 public final class ModelConsumer {
-    final ConsumerSpec spec;
+    final ModelConsumerSpec spec;
     /** In the order of delivery. */
     final List<ModelMessageCopy> held = new ArrayList<>();
 
@@ -15,7 +15,7 @@ public final class ModelConsumer {
     int credit;
     boolean isClosed;
 
-    ModelConsumer(ConsumerSpec spec, ModelQueue source) {
+    ModelConsumer(ModelConsumerSpec spec, ModelQueue source) {
         this.spec = spec;
         this.source = source;
     }
@@ -24,7 +24,7 @@ public final class ModelConsumer {
         return spec.id();
     }
 
-    public SessionId session() {
+    public ModelSessionId session() {
         return spec.session();
     }
 

@@ -1,6 +1,6 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelDestinationName;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param own the destination's properties, which take precedence
  * @param pattern the settings of the configuration's pattern, which matches every name
  */
-record ModelDestinationPolicy(DestinationAddress address, Map<String, String> own, Map<String, String> pattern) {
+record ModelDestinationPolicy(ModelDestinationName address, Map<String, String> own, Map<String, String> pattern) {
     private static final int MAX_NAME_LENGTH = 1024;
     private static final Map<String, String> DEFAULTS = Map.of(
             "maxDeliveries", "10",
@@ -66,12 +66,12 @@ record ModelDestinationPolicy(DestinationAddress address, Map<String, String> ow
      *
      * @param key {@code deadLetterQueue} or {@code expiryQueue}
      */
-    DestinationAddress queueOf(String key) {
+    ModelDestinationName queueOf(String key) {
         String name = text(key).replace("*", address.isTemporary() ? "temporary" : address.name());
         while (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH) {
             name = name.substring(0, name.length() - 1);
         }
-        return name.isEmpty() ? null : DestinationAddress.queue(name);
+        return name.isEmpty() ? null : ModelDestinationName.queue(name);
     }
 
     /** Whether it is one of the queues to which the pattern, or the default, dead-letters. */

@@ -1,7 +1,7 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelTestObservedDelivery;
 import java.util.Comparator;
 
 /** A message in one queue or subscription. */
@@ -15,7 +15,7 @@ public final class ModelMessageCopy {
     static final Comparator<ModelMessageCopy> ARRIVAL_ORDER =
             Comparator.comparingLong((ModelMessageCopy copy) -> copy.arrivalMs).thenComparingLong(copy -> copy.order);
 
-    final MessageArrival arrival;
+    final ModelMessageArrival arrival;
     final ModelQueue source;
     final long enteredStep;
 
@@ -34,7 +34,7 @@ public final class ModelMessageCopy {
     /** Null unless it is delivered. */
     ModelConsumer holder;
 
-    ObservedDelivery delivery;
+    ModelTestObservedDelivery delivery;
 
     enum State {
         READY,
@@ -46,7 +46,7 @@ public final class ModelMessageCopy {
         GONE
     }
 
-    ModelMessageCopy(MessageArrival arrival, ModelQueue source, long nowMs, long step) {
+    ModelMessageCopy(ModelMessageArrival arrival, ModelQueue source, long nowMs, long step) {
         this.arrival = arrival;
         this.source = source;
         order = arrival.order;
@@ -62,7 +62,7 @@ public final class ModelMessageCopy {
     }
 
     /** Null unless it is delivered. */
-    public ObservedDelivery delivery() {
+    public ModelTestObservedDelivery delivery() {
         return delivery;
     }
 
@@ -89,7 +89,7 @@ public final class ModelMessageCopy {
     }
 
     /** Whether a delivery looks like this copy; other copies of the same message may look the same. */
-    boolean matches(ObservedDelivery seen) {
+    boolean matches(ModelTestObservedDelivery seen) {
         return message().id().equals(seen.id())
                 && arrival.cause.equals(seen.deadLetterCause())
                 && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);

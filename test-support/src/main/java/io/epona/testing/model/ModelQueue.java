@@ -1,9 +1,9 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,9 +11,9 @@ import java.util.Set;
 
 /** A queue or subscription in the model, from which consumers receive. */
 public final class ModelQueue {
-    final DestinationAddress address;
+    final ModelDestinationName address;
     /** The consumer that created the subscription; null for a queue. */
-    final ConsumerSpec terms;
+    final ModelConsumerSpec terms;
     /** The connection of that consumer, for {@code noLocal}. */
     final long connection;
 
@@ -32,19 +32,19 @@ public final class ModelQueue {
         UNSETTLED
     }
 
-    ModelQueue(DestinationAddress address, ConsumerSpec terms, long connection) {
+    ModelQueue(ModelDestinationName address, ModelConsumerSpec terms, long connection) {
         this.address = address;
         this.terms = terms;
         this.connection = connection;
     }
 
     /** The queue, or the topic or pattern that is subscribed to. */
-    public DestinationAddress address() {
+    public ModelDestinationName address() {
         return address;
     }
 
     /** How the subscription was opened first; null for a queue. */
-    public ConsumerSpec terms() {
+    public ModelConsumerSpec terms() {
         return terms;
     }
 
@@ -67,11 +67,11 @@ public final class ModelQueue {
     }
 
     static String keyOf(int client, String subscription) {
-        return SessionId.clientId(client) + "/" + subscription;
+        return ModelSessionId.clientId(client) + "/" + subscription;
     }
 
     /** Whether it gets what is sent to a destination. The test's patterns have their wildcard at the end. */
-    boolean covers(DestinationAddress destination) {
+    boolean covers(ModelDestinationName destination) {
         if (!address.isPattern() || !destination.isTopic() || destination.isTemporary() || destination.isPattern()) {
             return address.equals(destination);
         }

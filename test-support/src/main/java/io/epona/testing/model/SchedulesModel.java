@@ -1,30 +1,30 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.ModelScheduleSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The schedules, and when each is due next. */
 public final class SchedulesModel {
-    private final TopologyModel topology;
-    private final Map<ScheduleSpec, Long> nextDueMs = new LinkedHashMap<>();
+    private final DestinationTopologyModel topology;
+    private final Map<ModelScheduleSpec, Long> nextDueMs = new LinkedHashMap<>();
 
-    SchedulesModel(TopologyModel topology) {
+    SchedulesModel(DestinationTopologyModel topology) {
         this.topology = topology;
     }
 
-    public List<ScheduleSpec> all() {
+    public List<ModelScheduleSpec> all() {
         return List.copyOf(nextDueMs.keySet());
     }
 
-    public void add(ScheduleSpec schedule) {
-        nextDueMs.put(schedule, (topology.nowMs / ScheduleSpec.PERIOD_MS + 1) * ScheduleSpec.PERIOD_MS);
+    public void add(ModelScheduleSpec schedule) {
+        nextDueMs.put(schedule, (topology.nowMs / ModelScheduleSpec.PERIOD_MS + 1) * ModelScheduleSpec.PERIOD_MS);
     }
 
-    public void remove(ScheduleSpec schedule) {
+    public void remove(ModelScheduleSpec schedule) {
         nextDueMs.remove(schedule);
     }
 
@@ -39,9 +39,9 @@ public final class SchedulesModel {
         if (topology.isDiskFull) {
             return false;
         }
-        for (Map.Entry<ScheduleSpec, Long> entry : nextDueMs.entrySet()) {
-            ScheduleSpec schedule = entry.getKey();
-            DestinationAddress destination = schedule.destination();
+        for (Map.Entry<ModelScheduleSpec, Long> entry : nextDueMs.entrySet()) {
+            ModelScheduleSpec schedule = entry.getKey();
+            ModelDestinationName destination = schedule.destination();
             long dueMs = entry.getValue();
             if (dueMs <= topology.nowMs && topology.use(destination) != null && !topology.isClosed(destination)) {
                 ModelMessage message = new ModelMessage(
@@ -53,8 +53,8 @@ public final class SchedulesModel {
                         0,
                         schedule.labels(),
                         schedule.body());
-                topology.unordered.addAll(topology.publish(MessageArrival.of(message), null));
-                entry.setValue(dueMs + ScheduleSpec.PERIOD_MS);
+                topology.unordered.addAll(topology.publish(ModelMessageArrival.of(message), null));
+                entry.setValue(dueMs + ModelScheduleSpec.PERIOD_MS);
                 hasFired = true;
             }
         }

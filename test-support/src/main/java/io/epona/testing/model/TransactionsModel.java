@@ -1,11 +1,11 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
-import io.epona.testing.driver.SeededBody;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.SeededTestMessageBody;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Local transactions and XA branches. */
 public final class TransactionsModel {
     /** The queue in which the broker asks about checked transactions. */
-    public static final DestinationAddress INQUIRIES = DestinationAddress.queue("CHECK.model");
+    public static final ModelDestinationName INQUIRIES = ModelDestinationName.queue("CHECK.model");
 
     /** With checked transactions, the broker asks about this client's branches as soon as they are prepared. */
     public static final int CHECKED_CLIENT = 3;
@@ -29,12 +29,12 @@ public final class TransactionsModel {
             "redeliveryBackoff", "2",
             "maxRedeliveryDelayMs", "3600000");
 
-    private final TopologyModel topology;
+    private final DestinationTopologyModel topology;
     private final MessageLifecycleModel lifecycle;
-    private final Map<SessionId, List<Send>> open = new LinkedHashMap<>();
+    private final Map<ModelSessionId, List<Send>> open = new LinkedHashMap<>();
     private final Map<String, Branch> prepared = new LinkedHashMap<>();
     private final Set<String> uncommittable = new HashSet<>();
-    private final Set<DestinationAddress> deletedWhilePrepared = new HashSet<>();
+    private final Set<ModelDestinationName> deletedWhilePrepared = new HashSet<>();
     private final List<String> unasked = new ArrayList<>();
 
     /** @param target the incarnation that it was sent to; null if there was none */
@@ -43,21 +43,21 @@ public final class TransactionsModel {
     private record Branch(
             ModelConnectionId sender, List<ModelMessage> sent, List<ModelMessageCopy> consumed, boolean isChecked) {}
 
-    TransactionsModel(TopologyModel topology, MessageLifecycleModel lifecycle) {
+    TransactionsModel(DestinationTopologyModel topology, MessageLifecycleModel lifecycle) {
         this.topology = topology;
         this.lifecycle = lifecycle;
     }
 
-    public void send(SessionId session, ModelMessage message) {
+    public void send(ModelSessionId session, ModelMessage message) {
         sends(session).add(new Send(message, topology.use(message.destination())));
     }
 
-    private List<Send> sends(SessionId session) {
+    private List<Send> sends(ModelSessionId session) {
         return open.computeIfAbsent(session, key -> new ArrayList<>());
     }
 
     /** What the session's transaction has sent. */
-    public List<ModelMessage> pending(SessionId session) {
+    public List<ModelMessage> pending(ModelSessionId session) {
         return sends(session).stream().map(Send::message).toList();
     }
 
@@ -73,13 +73,13 @@ public final class TransactionsModel {
     }
 
     /** Whether a destination that it has sent to is missing, or was deleted since. */
-    public boolean isDoomed(SessionId session) {
+    public boolean isDoomed(ModelSessionId session) {
         return sends(session).stream()
                 .anyMatch(send -> send.target() == null || topology.find(send.target().address) != send.target());
     }
 
     /** Whether a destination that it has sent to is paused or full. */
-    public boolean isBlocked(SessionId session, List<ModelMessageCopy> consumed) {
+    public boolean isBlocked(ModelSessionId session, List<ModelMessageCopy> consumed) {
         Set<ModelQueue> sources = consumed.stream().map(copy -> copy.source).collect(Collectors.toSet());
         return pending(session).stream()
                 .map(ModelMessage::destination)
@@ -87,7 +87,7 @@ public final class TransactionsModel {
                 .anyMatch(destination -> topology.isClosed(destination, sources));
     }
 
-    void commit(SessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender) {
+    void commit(ModelSessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender) {
         apply(new Branch(sender, pending(session), consumed, false));
         sends(session).clear();
     }
@@ -95,21 +95,21 @@ public final class TransactionsModel {
     private void apply(Branch branch) {
         for (ModelMessage message : branch.sent()) {
             if (topology.isUsable(message.destination())) {
-                topology.publish(MessageArrival.of(message), branch.sender());
+                topology.publish(ModelMessageArrival.of(message), branch.sender());
             }
         }
         branch.consumed().forEach(ModelMessageCopy::remove);
     }
 
     /** Drops what the transaction has sent, and requeues what the application has seen. */
-    public void rollBack(SessionId session, List<ModelMessageCopy> seen) {
+    public void rollBack(ModelSessionId session, List<ModelMessageCopy> seen) {
         sends(session).clear();
         seen.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
     }
 
     void prepare(
             String id,
-            SessionId session,
+            ModelSessionId session,
             List<ModelMessageCopy> consumed,
             ModelConnectionId sender,
             boolean isChecked) {
@@ -140,8 +140,8 @@ public final class TransactionsModel {
                 0,
                 0,
                 ModelMessageProperties.NONE,
-                new SeededBody(0, 0));
-        topology.unordered.addAll(topology.publish(MessageArrival.of(inquiry), null));
+                new SeededTestMessageBody(0, 0));
+        topology.unordered.addAll(topology.publish(ModelMessageArrival.of(inquiry), null));
         return true;
     }
 
@@ -150,12 +150,12 @@ public final class TransactionsModel {
     }
 
     /** The decisions whose result the manual fixes. */
-    public List<ModelBranchDecision> decisionsFor(String id) {
+    public List<ModelXaBranchDecision> decisionsFor(String id) {
         if (uncommittable.contains(id)) {
-            return List.of(ModelBranchDecision.ROLLBACK, ModelBranchDecision.OPERATOR_ROLLBACK);
+            return List.of(ModelXaBranchDecision.ROLLBACK, ModelXaBranchDecision.OPERATOR_ROLLBACK);
         }
-        return Stream.of(ModelBranchDecision.values())
-                .filter(decision -> decision != ModelBranchDecision.DEAD_LETTER || canDeadLetter(prepared.get(id)))
+        return Stream.of(ModelXaBranchDecision.values())
+                .filter(decision -> decision != ModelXaBranchDecision.DEAD_LETTER || canDeadLetter(prepared.get(id)))
                 .toList();
     }
 
@@ -165,7 +165,7 @@ public final class TransactionsModel {
                 && branch.sent().stream().allMatch(message -> deadLetterQueueOf(message) != null);
     }
 
-    private DestinationAddress deadLetterQueueOf(ModelMessage message) {
+    private ModelDestinationName deadLetterQueueOf(ModelMessage message) {
         return topology.policy(message.destination()).queueOf("deadLetterQueue");
     }
 
@@ -178,7 +178,7 @@ public final class TransactionsModel {
         return prepared.get(id).sent();
     }
 
-    public void decide(String id, ModelBranchDecision decision) {
+    public void decide(String id, ModelXaBranchDecision decision) {
         Branch branch = prepared.remove(id);
         unasked.remove(id);
         switch (decision) {
@@ -190,22 +190,22 @@ public final class TransactionsModel {
 
     private void deadLetter(ModelMessage message) {
         ModelMessage moved = message.movedTo(deadLetterQueueOf(message), 0);
-        topology.publish(new MessageArrival(moved, "undecided", false, message.deliveryTimeMs()), null);
+        topology.publish(new ModelMessageArrival(moved, "undecided", false, message.deliveryTimeMs()), null);
     }
 
     /** Whether a prepared branch has sent to a destination of this name that was deleted since. */
-    public boolean isPreparedForFormer(DestinationAddress destination) {
+    public boolean isPreparedForFormer(ModelDestinationName destination) {
         return isPreparedFor(destination) && deletedWhilePrepared.contains(destination);
     }
 
-    void onDeleted(DestinationAddress destination) {
+    void onDeleted(ModelDestinationName destination) {
         if (isPreparedFor(destination)) {
             deletedWhilePrepared.add(destination);
         }
     }
 
     /** Whether a prepared branch will send to the destination. */
-    public boolean isPreparedFor(DestinationAddress destination) {
+    public boolean isPreparedFor(ModelDestinationName destination) {
         return prepared.values().stream()
                 .flatMap(branch -> branch.sent().stream())
                 .anyMatch(message -> message.destination().equals(destination));

@@ -1,6 +1,6 @@
 package io.epona.broker.access;
 
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
@@ -45,9 +45,9 @@ public final class AccessControl {
      *
      * @param onEnd called on any thread, with null on success and otherwise the error text
      */
-    public void reload(Consumer<String> onEnd) throws RejectedException {
+    public void reload(Consumer<String> onEnd) throws RequestRejectedException {
         if (reloader == null) {
-            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "nothing to reload: broker has no users file");
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "nothing to reload: broker has no users file");
         }
         reloader.accept(onEnd);
     }

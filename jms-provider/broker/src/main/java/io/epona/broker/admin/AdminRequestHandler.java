@@ -7,14 +7,14 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.inbound.RequestHandler;
+import io.epona.broker.inbound.ClientRequestHandler;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.EnumFieldDecoder;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.session.ConnectionRegistry;
@@ -42,7 +42,7 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /** Decodes, authorizes and executes administrative requests. Each request is authorized separately. Event loop only. */
-public final class AdminRequestHandler implements RequestHandler {
+public final class AdminRequestHandler implements ClientRequestHandler {
     private final BrokerState state;
     private final AccessControl access;
     private final BrokerEventLoop loop;
@@ -107,19 +107,19 @@ public final class AdminRequestHandler implements RequestHandler {
 
     /** An action that may be rejected. */
     private interface AdminAction {
-        void run() throws RejectedException;
+        void run() throws RequestRejectedException;
     }
 
     private void attempt(BrokerConnection connection, long request, AdminAction work) {
         try {
             work.run();
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }
     }
 
     private void require(BrokerConnection connection, Permission right, PermissionScope scope)
-            throws RejectedException {
+            throws RequestRejectedException {
         responses
                 .failureGuard()
                 .check(connection, () -> connection.permissions().require(right, scope));
@@ -161,10 +161,10 @@ public final class AdminRequestHandler implements RequestHandler {
         return kind == DestinationKind.TOPIC ? PermissionScope.topic(name) : PermissionScope.queue(name);
     }
 
-    private Topic requireTopic(String name) throws RejectedException {
+    private Topic requireTopic(String name) throws RequestRejectedException {
         Topic topic = state.destinations().findTopic(name);
         if (topic == null) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such topic: name=" + name);
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such topic: name=" + name);
         }
         return topic;
     }
@@ -180,24 +180,24 @@ public final class AdminRequestHandler implements RequestHandler {
         });
     }
 
-    private void create(BrokerConnection connection, DestinationKind kind, String name) throws RejectedException {
+    private void create(BrokerConnection connection, DestinationKind kind, String name) throws RequestRejectedException {
         DestinationRegistry destinations = state.destinations();
         boolean isNew = kind == DestinationKind.TOPIC
                 ? destinations.findTopic(name) == null
                 : destinations.findQueue(name) == null;
         if (TemporaryDestinations.isTemporary(name)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "name is reserved for temporary destinations: name=" + name);
         }
         if (isNew) {
-            connection.permissions().checkRoomFor(HeapSizes.ofDestination(name));
+            connection.permissions().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
         if (kind == DestinationKind.QUEUE) {
             state.destinations().createQueue(name);
         } else if (kind == DestinationKind.TOPIC) {
             state.destinations().createTopic(name);
         } else {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
         }
         if (isNew) {
@@ -244,7 +244,7 @@ public final class AdminRequestHandler implements RequestHandler {
      * move.
      */
     private static void requireTargets(BrokerConnection connection, String name, Map<String, String> changes)
-            throws RejectedException {
+            throws RequestRejectedException {
         for (String key : List.of("deadLetterQueue", "expiryQueue")) {
             String pattern = changes.get(key);
             if (pattern != null && !pattern.isEmpty()) {
@@ -258,13 +258,13 @@ public final class AdminRequestHandler implements RequestHandler {
     /** A new last-value key is indexed for the whole backlog, now and after each restart. */
     private void checkRoomForKeys(
             BrokerConnection connection, boolean isTopic, String name, DestinationProperties wanted)
-            throws RejectedException {
+            throws RequestRejectedException {
         if (!wanted.lastValueKey().isEmpty()
                 && state.destinations().properties(name, isTopic).lastValueKey().isEmpty()) {
             long messageCount = state.destinations().queuesOf(name, !isTopic).stream()
                     .mapToLong(MessageQueue::messageCount)
                     .sum();
-            connection.permissions().checkRoomFor(HeapSizes.LAST_VALUE_KEY * messageCount);
+            connection.permissions().checkRoomFor(ObjectSizeEstimates.LAST_VALUE_KEY * messageCount);
         }
     }
 
@@ -277,13 +277,13 @@ public final class AdminRequestHandler implements RequestHandler {
     }
 
     private DestinationProperties changed(DestinationKind kind, String name, Map<String, String> changes)
-            throws RejectedException {
+            throws RequestRejectedException {
         try {
             return state.destinations()
                     .properties(name, kind == DestinationKind.TOPIC)
                     .with(changes);
         } catch (IllegalArgumentException e) {
-            throw new RejectedException(ErrorCode.INVALID_PROPERTY, e.getMessage());
+            throw new RequestRejectedException(ErrorCode.INVALID_PROPERTY, e.getMessage());
         }
     }
 
@@ -359,7 +359,7 @@ public final class AdminRequestHandler implements RequestHandler {
         attempt(connection, request, () -> sweep(connection, sweep));
     }
 
-    private void sweep(BrokerConnection connection, BulkMessageOperations.BulkRequest sweep) throws RejectedException {
+    private void sweep(BrokerConnection connection, BulkMessageOperations.BulkRequest sweep) throws RequestRejectedException {
         require(connection, Permission.ADMINISTER, PermissionScope.queue(sweep.queue()));
         if (sweep.target() != null) {
             require(connection, Permission.ADMINISTER, PermissionScope.queue(sweep.target()));

@@ -4,25 +4,25 @@ import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SendTarget;
-import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryFilter;
-import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueIterator;
-import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ResponseSender;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRewriter;
-import io.epona.broker.store.RequeueEffects;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.EncodedMessageCopier;
+import io.epona.broker.store.RequeueRecordEncoder;
 import io.epona.broker.store.RequeuedMessages;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -59,9 +59,9 @@ final class BulkMessageOperations {
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
     private final AdminResponseEncoder frames;
-    private final MessageRewriter rewriter = new MessageRewriter();
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
-    private final ScanBudget budget = new ScanBudget();
+    private final QueueScanBudget budget = new QueueScanBudget();
     private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
     private final IntArrayList foundIndexes = new IntArrayList();
     private final LongArrayList removed = new LongArrayList();
@@ -115,25 +115,25 @@ final class BulkMessageOperations {
     /** @param skipped the number of matching messages skipped because they are in flight */
     record BulkResult(long handled, long skipped) {}
 
-    MessageQueue requireQueue(String name) throws RejectedException {
+    MessageQueue requireQueue(String name) throws RequestRejectedException {
         MessageQueue queue = state.destinations().findQueue(name);
         if (queue == null) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
         }
         return queue;
     }
 
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
-    void sweep(BrokerConnection connection, BulkRequest sweep) throws RejectedException {
+    void sweep(BrokerConnection connection, BulkRequest sweep) throws RequestRejectedException {
         MessageSelector selector =
                 responses.failureGuard().get(connection, () -> SelectorTextParser.parse(sweep.selector()));
         MessageQueue queue = requireQueue(sweep.queue());
         if (sweep.target() != null && requireQueue(sweep.target()) == queue) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + sweep.queue());
         }
         if (pending.size() + waitingCount >= PENDING_LIMIT) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
         long last = sweep.cursor().lastMessage() == 0
@@ -193,7 +193,7 @@ final class BulkMessageOperations {
                     .failureGuard()
                     .check(connection, () -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
             if (sweep.isOfDelayed()) {
-                amendHistory(queue, sweep.dueMs() < 0 ? HistoryMetadata.CANCELLED : sweep.dueMs());
+                amendHistory(queue, sweep.dueMs() < 0 ? MessageHistoryMetadata.CANCELLED : sweep.dueMs());
             }
             if (sweep.isOfDelayed() && sweep.dueMs() >= 0) {
                 reschedule(queue, sweep.dueMs());
@@ -205,7 +205,7 @@ final class BulkMessageOperations {
             if (!sweep.isOfDelayed() || sweep.dueMs() < 0) {
                 deliveries.statistics().onTaken(queue, foundChunks.size());
             }
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, sweep.request(), e);
             return;
         }
@@ -242,9 +242,9 @@ final class BulkMessageOperations {
     }
 
     /** The queue may have been deleted while the request waited. */
-    private static void requireStillThere(MessageQueue queue) throws RejectedException {
+    private static void requireStillThere(MessageQueue queue) throws RequestRejectedException {
         if (queue.isDiscarded()) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + queue.name());
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + queue.name());
         }
     }
 
@@ -308,9 +308,9 @@ final class BulkMessageOperations {
             if (isPersistent(queue, chunk, index)) {
                 returned.add(chunk.number(index), chunk.deliveryCount(index), dueMs);
             }
-            QueueEntryScheduler.moveTo(queue, chunk, index, dueMs);
+            QueueEntryDeadlines.moveTo(queue, chunk, index, dueMs);
         }
-        new RequeueEffects(state.effects()).messagesRescheduled(queue.number(), returned);
+        new RequeueRecordEncoder(state.effects()).messagesRescheduled(queue.number(), returned);
         deliveries.schedule(queue);
     }
 
@@ -330,16 +330,16 @@ final class BulkMessageOperations {
     /**
      * The add and the removal form one group of records, so after a crash each message is in exactly one of the queues.
      */
-    private void move(MessageQueue queue, String targetName) throws RejectedException {
+    private void move(MessageQueue queue, String targetName) throws RequestRejectedException {
         long length = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
             length += foundChunks.get(i).length(foundIndexes.getInt(i));
         }
         if (throttle.isDiskFull() || !throttle.hasRoomFor(length)) {
-            throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
         }
         requireQueue(targetName);
-        SendTarget target = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
+        SendDestination target = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);

@@ -7,11 +7,11 @@ import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueIterator;
-import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
@@ -43,21 +43,21 @@ final class DelayedMessageReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         PermissionScope scope;
         try {
             scope = PermissionScope.parse(about);
         } catch (IllegalArgumentException e) {
-            throw new RejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
+            throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
         MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
         if (queue == null || !page.viewer().mayReadMessages(scope)) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + about);
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + about);
         }
         int top = MessageQueue.PRIORITIES - 1;
         long number = after & (1L << NUMBER_BITS) - 1;
         QueueIterator walk = new QueueIterator(queue, Long.MAX_VALUE, top - (int) (after >>> NUMBER_BITS), number);
-        ScanBudget budget = new ScanBudget();
+        QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
         while (!page.isFull() && queue.delayedCount() > 0 && walk.next(budget)) {
             if (walk.chunk().dueMs(walk.index()) != 0) {

@@ -5,7 +5,7 @@ import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
@@ -26,10 +26,10 @@ final class DestinationDeleter {
     }
 
     /** @return how many messages were dropped */
-    long deleteQueue(MessageQueue queue, boolean isForced) throws RejectedException {
+    long deleteQueue(MessageQueue queue, boolean isForced) throws RequestRejectedException {
         long preparedCount = state.branches().countPreparedFor(queue, state.publisher());
         if (!isForced && (preparedCount > 0 || !isUnused(queue))) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
                     "queue is in use: name=" + queue.name() + " consumers=" + queue.consumerCount() + " messages="
                             + queue.messageCount() + " inFlight=" + queue.lockedCount() + " prepared=" + preparedCount);
@@ -55,9 +55,9 @@ final class DestinationDeleter {
     }
 
     /** @return how many messages were dropped, in all of its subscriptions */
-    long deleteTopic(Topic topic, boolean isForced) throws RejectedException {
+    long deleteTopic(Topic topic, boolean isForced) throws RequestRejectedException {
         if (!isForced && !state.destinations().ownSubscriptions(topic).isEmpty()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
                     "topic has subscriptions: name=" + topic.name() + " subscriptions="
                             + state.destinations().ownSubscriptions(topic).size());

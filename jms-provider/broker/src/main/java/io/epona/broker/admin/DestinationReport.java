@@ -2,14 +2,14 @@ package io.epona.broker.admin;
 
 import io.epona.broker.delivery.DeliveryStatistics;
 import io.epona.broker.delivery.DequeueCounters;
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueStatistics;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.users.PermissionScope;
@@ -50,13 +50,13 @@ final class DestinationReport implements Report {
     private static final int SCAN_LIMIT = 2_000;
 
     private final DestinationRegistry destinations;
-    private final DestinationPolicies policies;
+    private final DestinationPolicyResolver policies;
     private final DeliveryStatistics traffic;
     private final EpochClock clock;
 
     DestinationReport(
             DestinationRegistry destinations,
-            DestinationPolicies policies,
+            DestinationPolicyResolver policies,
             DeliveryStatistics traffic,
             EpochClock clock) {
         this.destinations = destinations;
@@ -76,7 +76,7 @@ final class DestinationReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         if (!about.isEmpty()) {
             fill(page, about);
             return;
@@ -100,17 +100,17 @@ final class DestinationReport implements Report {
         }
     }
 
-    private void fill(ReportPageBuilder page, String about) throws RejectedException {
+    private void fill(ReportPageBuilder page, String about) throws RequestRejectedException {
         PermissionScope scope;
         try {
             scope = PermissionScope.parse(about);
         } catch (IllegalArgumentException e) {
-            throw new RejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
+            throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
         MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
         Topic topic = scope.kind() == PermissionScope.Kind.TOPIC ? destinations.findTopic(scope.name()) : null;
         if (!page.shows(scope) || queue == null && topic == null) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
         } else if (queue == null) {
             add(page, topic);
         } else {

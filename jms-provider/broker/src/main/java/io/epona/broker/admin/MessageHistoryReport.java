@@ -1,20 +1,20 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.catchup.JournalMessageScanner;
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.history.HistoryMetadata;
-import io.epona.broker.index.IndexedLog;
+import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.report.PagedSearchCache;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRecord;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
@@ -31,15 +31,15 @@ final class MessageHistoryReport implements Report {
     private static final int PIECE_LENGTH = 512 * 1024;
     private static final int WORDS = 4;
 
-    private final MessagePublisher publisher;
-    private final IndexedLog log;
-    private final HistoryMetadata history;
+    private final SentMessageRouter publisher;
+    private final IndexedJournal log;
+    private final MessageHistoryMetadata history;
     private final boolean isDurable;
     private final PagedSearchCache<Search> searches = new PagedSearchCache<>();
     private final EncodedMessage encoded = new EncodedMessage();
 
     /** @param isDurable whether there is a log on disk */
-    MessageHistoryReport(MessagePublisher publisher, IndexedLog log, HistoryMetadata history, boolean isDurable) {
+    MessageHistoryReport(SentMessageRouter publisher, IndexedJournal log, MessageHistoryMetadata history, boolean isDurable) {
         this.history = history;
         this.publisher = publisher;
         this.log = log;
@@ -61,10 +61,10 @@ final class MessageHistoryReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         Search search = after == 0 ? begin(about) : searches.take(after);
         if (search == null || search.past().isLost()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
         }
         try {
@@ -73,16 +73,16 @@ final class MessageHistoryReport implements Report {
                 add(page, search);
             }
         } catch (JournalFailedException e) {
-            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }
         if (!search.past().isAtEnd()) {
             page.continueAfter(searches.keep(search));
         }
     }
 
-    private Search begin(String about) throws RejectedException {
+    private Search begin(String about) throws RequestRejectedException {
         if (!isDurable) {
-            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         String[] words = about.split(" ", WORDS);
         try {
@@ -94,14 +94,14 @@ final class MessageHistoryReport implements Report {
                     new JournalMessageScanner(log, history, after, log.queryFor(selector)).includeCopies(after);
             return new Search(destination, to == 0 ? Long.MAX_VALUE : to, selector, past);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "expected a destination or *, two times in ms and a selector: about=\"" + about + '"');
         }
     }
 
     private void add(ReportPageBuilder page, Search search) {
-        MessageRecord message = search.past().message();
+        JournalMessageRecord message = search.past().message();
         MessageSelector selector = search.selector();
         if (selector != null && !selector.matches(message.buffer(), message.offset(), message.length())) {
             return;
@@ -130,7 +130,7 @@ final class MessageHistoryReport implements Report {
      * Returns the message's state in the queue or subscription that lags most; null if the scan will meet the message
      * again.
      */
-    private String state(JournalMessageScanner past, MessageRecord message) {
+    private String state(JournalMessageScanner past, JournalMessageRecord message) {
         String[] state = {"gone"};
         boolean[] comesAgain = {false};
         StoredMessage stored = new StoredMessage(message.buffer(), message.offset(), message.length());

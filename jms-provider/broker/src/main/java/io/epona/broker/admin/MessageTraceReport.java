@@ -2,11 +2,11 @@ package io.epona.broker.admin;
 
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.index.IndexedLog;
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.report.PagedSearchCache;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
@@ -18,13 +18,13 @@ final class MessageTraceReport implements Report {
 
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
-    private final IndexedLog log;
+    private final IndexedJournal log;
     private final boolean isDurable;
     private final PagedSearchCache<MessageTracer> searches = new PagedSearchCache<>();
 
     /** @param isDurable whether there is a log on disk */
     MessageTraceReport(
-            DestinationRegistry destinations, DeliveryScheduler deliveries, IndexedLog log, boolean isDurable) {
+            DestinationRegistry destinations, DeliveryScheduler deliveries, IndexedJournal log, boolean isDurable) {
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.log = log;
@@ -37,20 +37,20 @@ final class MessageTraceReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         if (!isDurable) {
-            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         MessageTracer trace =
                 after == 0 ? new MessageTracer(log, destinations, deliveries, about) : searches.take(after);
         if (trace == null || trace.isLost()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);
         }
         try {
             trace.read(PIECE_LENGTH, page);
         } catch (JournalFailedException e) {
-            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }
         if (!trace.isAtEnd()) {
             page.continueAfter(searches.keep(trace));

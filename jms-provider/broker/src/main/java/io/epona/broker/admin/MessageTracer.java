@@ -10,20 +10,20 @@ import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.index.IndexQuery;
-import io.epona.broker.index.IndexedLog;
-import io.epona.broker.index.IndexedLogScan;
-import io.epona.broker.index.LogPins;
-import io.epona.broker.index.LogReadBudget;
+import io.epona.broker.index.MessageIndexQuery;
+import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.index.IndexedJournalScan;
+import io.epona.broker.index.JournalReaderPins;
+import io.epona.broker.index.JournalReadBudget;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.selector.PropertyReader;
-import io.epona.broker.store.MessageRecord;
+import io.epona.broker.selector.MessagePropertyReader;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.broker.users.PermissionScope;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -43,16 +43,16 @@ final class MessageTracer {
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final byte[] id;
-    private final IndexedLog log;
-    private final LogPins.Pin pin;
+    private final IndexedJournal log;
+    private final JournalReaderPins.Pin pin;
     private final long end;
-    private final LogReadBudget budget = new LogReadBudget();
-    private final RecordView record = new RecordView();
-    private final MessageRecord message = new MessageRecord();
+    private final JournalReadBudget budget = new JournalReadBudget();
+    private final JournalRecordView record = new JournalRecordView();
+    private final JournalMessageRecord message = new JournalMessageRecord();
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final PropertyReader cause = new PropertyReader("JMS_Epona_DeadLetterCause");
-    private final PropertyReader replayed = new PropertyReader("JMS_Epona_Replayed");
+    private final MessagePropertyReader cause = new MessagePropertyReader("JMS_Epona_DeadLetterCause");
+    private final MessagePropertyReader replayed = new MessagePropertyReader("JMS_Epona_Replayed");
     /** The message numbers of the message and its copies. */
     private final LongHashSet numbers = new LongHashSet();
     /** The message's index in each uncommitted large transaction, by transaction number. */
@@ -64,21 +64,21 @@ final class MessageTracer {
 
     private final Queue<Row> rows = new ArrayDeque<>();
     private boolean isReplayed;
-    private IndexQuery query;
-    private IndexedLogScan walk;
+    private MessageIndexQuery query;
+    private IndexedJournalScan walk;
     /** The destination to which a large transaction sent the message. */
     private PermissionScope sentTo;
 
     /** @param scope whose permissions apply; null if the row names no destination */
     private record Row(long timeMs, String event, PermissionScope scope, String destination, String detail) {}
 
-    MessageTracer(IndexedLog log, DestinationRegistry destinations, DeliveryScheduler deliveries, String messageId) {
+    MessageTracer(IndexedJournal log, DestinationRegistry destinations, DeliveryScheduler deliveries, String messageId) {
         this.log = log;
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.id = messageId.getBytes(StandardCharsets.UTF_8);
         this.end = log.journal().durablePosition();
-        this.query = IndexQuery.messageId(messageId);
+        this.query = MessageIndexQuery.messageId(messageId);
         this.pin = log.pins().newPin();
         this.walk = pin.walk(log.journal().oldestPosition(), end, query);
     }

@@ -1,22 +1,22 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.catchup.HistoryReader;
+import io.epona.broker.catchup.MessageHistoryReader;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.inbound.RequestHandler;
-import io.epona.broker.index.IndexedLog;
+import io.epona.broker.inbound.ClientRequestHandler;
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.EnumFieldDecoder;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ResponseSender;
 import io.epona.broker.settings.NamePattern;
-import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -39,7 +39,7 @@ import org.agrona.concurrent.EpochClock;
  * journaled as a producer whose sequences are the numbers of the replayed messages. After a lost response, a crash or a
  * failover it therefore continues after the last one, without duplicates.
  */
-public final class ReplayRequestHandler implements RequestHandler {
+public final class ReplayRequestHandler implements ClientRequestHandler {
     /** The maximum number of concurrently running replays. */
     private static final int LIMIT = 16;
 
@@ -47,11 +47,11 @@ public final class ReplayRequestHandler implements RequestHandler {
     private static final int CURSOR_LIMIT = 64;
 
     private final ReplayDependencies dependencies;
-    private final IndexedLog log;
+    private final IndexedJournal log;
     private final boolean isDurable;
     private final EpochClock clock;
     private final AdminResponseEncoder frames = new AdminResponseEncoder();
-    private final Map<Long, ReplayStep> steps = new HashMap<>();
+    private final Map<Long, HistoryReplayStep> steps = new HashMap<>();
     private final Map<Long, ReplayCursor> cursors = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -62,7 +62,7 @@ public final class ReplayRequestHandler implements RequestHandler {
     };
 
     /** @param isDurable whether there is a log on disk */
-    public ReplayRequestHandler(ReplayDependencies dependencies, IndexedLog log, boolean isDurable, EpochClock clock) {
+    public ReplayRequestHandler(ReplayDependencies dependencies, IndexedJournal log, boolean isDurable, EpochClock clock) {
         this.dependencies = dependencies;
         this.log = log;
         this.isDurable = isDurable;
@@ -74,7 +74,7 @@ public final class ReplayRequestHandler implements RequestHandler {
             BrokerState state, ProducerThrottle throttle, BrokerEventLoop loop, ResponseSender responses) {}
 
     /** A replay's cached cursor, with the source and selector for which it is valid. */
-    private record ReplayCursor(PermissionScope source, String selector, HistoryReader past) {
+    private record ReplayCursor(PermissionScope source, String selector, MessageHistoryReader past) {
         boolean isFor(ReplayParameters wanted) {
             return source.equals(wanted.source()) && selector.equals(wanted.selector());
         }
@@ -118,7 +118,7 @@ public final class ReplayRequestHandler implements RequestHandler {
         try {
             MessageSelector selector =
                     dependencies.responses().failureGuard().get(connection, () -> validate(connection, wanted));
-            ReplayName name = new ReplayName(dependencies.state(), wanted, nameText);
+            ResumableReplayName name = new ResumableReplayName(dependencies.state(), wanted, nameText);
             if (frame.forget() == 1) {
                 name.forget(wanted.replay());
                 respond(
@@ -140,13 +140,13 @@ public final class ReplayRequestHandler implements RequestHandler {
             } else {
                 begin(connection, wanted, selector, name);
             }
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             dependencies.responses().reject(connection, wanted.request(), e);
         }
         return true;
     }
 
-    private MessageSelector validate(BrokerConnection connection, ReplayParameters wanted) throws RejectedException {
+    private MessageSelector validate(BrokerConnection connection, ReplayParameters wanted) throws RequestRejectedException {
         connection.permissions().require(Permission.ADMINISTER, wanted.source());
         connection.permissions().require(Permission.ADMINISTER, PermissionScope.queue(wanted.target()));
         MessageSelector selector = SelectorTextParser.parse(wanted.selector());
@@ -154,52 +154,52 @@ public final class ReplayRequestHandler implements RequestHandler {
         return selector;
     }
 
-    private void requireDestinations(ReplayParameters wanted) throws RejectedException {
+    private void requireDestinations(ReplayParameters wanted) throws RequestRejectedException {
         String name = wanted.source().name();
         boolean isTopic = wanted.source().kind() == PermissionScope.Kind.TOPIC;
         if (TemporaryDestinations.isTemporary(name) || TemporaryDestinations.isTemporary(wanted.target())) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "temporary destinations do not support replay: source=" + wanted.source() + " target="
                             + wanted.target());
         }
         if (isTopic && NamePattern.isPattern(name)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "cannot replay a topic wildcard, specify a topic: topic=" + name);
         }
         boolean isKnown = isTopic
                 ? dependencies.state().destinations().findTopic(name) != null
                 : dependencies.state().destinations().findQueue(name) != null;
         if (!isKnown) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + wanted.source());
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + wanted.source());
         }
         if (dependencies.state().destinations().findQueue(wanted.target()) == null) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + wanted.target());
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + wanted.target());
         }
     }
 
     private boolean isKnown(long replay) {
-        ProducerSequences producers = dependencies.state().producers();
+        DuplicateSendDetector producers = dependencies.state().producers();
         return replay != 0 && producers.lastSequence(replay) != 0 && producers.lastSequence(endOf(replay)) != 0;
     }
 
-    private void begin(BrokerConnection connection, ReplayParameters wanted, MessageSelector selector, ReplayName name)
-            throws RejectedException {
+    private void begin(BrokerConnection connection, ReplayParameters wanted, MessageSelector selector, ResumableReplayName name)
+            throws RequestRejectedException {
         long nowMs = clock.time();
         if (!isDurable) {
-            throw new RejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         requirePast("from", wanted.fromMs(), nowMs);
         requirePast("to", wanted.toMs(), nowMs);
         if (wanted.toMs() != 0 && wanted.toMs() <= wanted.fromMs()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
                     "replay ends before it begins: from=" + text(wanted.fromMs()) + " to=" + text(wanted.toMs()));
         }
         // Sequence 0 stands for an unknown producer.
         long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(wanted.fromMs()));
-        HistoryReader history = open(wanted, selector, after);
-        ProducerSequences producers = dependencies.state().producers();
+        MessageHistoryReader history = open(wanted, selector, after);
+        DuplicateSendDetector producers = dependencies.state().producers();
         long replay = dependencies.state().publisher().takeNumber();
         cursors.put(replay, new ReplayCursor(wanted.source(), wanted.selector(), history));
         long last = wanted.toMs() == 0 ? replay : TimeUnit.MILLISECONDS.toMicros(wanted.toMs());
@@ -223,9 +223,9 @@ public final class ReplayRequestHandler implements RequestHandler {
         respond(connection, wanted.request(), 0, new BulkMessageOperations.BulkCursor(replay, 0, after), false);
     }
 
-    private static void requirePast(String what, long timeMs, long nowMs) throws RejectedException {
+    private static void requirePast(String what, long timeMs, long nowMs) throws RequestRejectedException {
         if (timeMs < 0 || timeMs > nowMs) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
                     "time is not in the past: " + what + "=" + text(timeMs) + " now=" + text(nowMs));
         }
@@ -235,13 +235,13 @@ public final class ReplayRequestHandler implements RequestHandler {
         return Instant.ofEpochMilli(timeMs).toString();
     }
 
-    private HistoryReader open(ReplayParameters wanted, MessageSelector selector, long after) throws RejectedException {
-        SendTarget source = dependencies
+    private MessageHistoryReader open(ReplayParameters wanted, MessageSelector selector, long after) throws RequestRejectedException {
+        SendDestination source = dependencies
                 .state()
                 .destinations()
                 .target(wanted.source().name(), isOfQueue(wanted), DestinationAuthorizer.BROKER);
-        HistoryReader.requireComplete(dependencies.state().history(), source, after);
-        return new HistoryReader(log, dependencies.state().history(), source, selector, after);
+        MessageHistoryReader.requireComplete(dependencies.state().history(), source, after);
+        return new MessageHistoryReader(log, dependencies.state().history(), source, selector, after);
     }
 
     private static boolean isOfQueue(ReplayParameters wanted) {
@@ -249,13 +249,13 @@ public final class ReplayRequestHandler implements RequestHandler {
     }
 
     /** Rejects a replay whose source was deleted since it began, even if there is another of that name. */
-    void requireSource(ReplayParameters wanted) throws RejectedException {
+    void requireSource(ReplayParameters wanted) throws RequestRejectedException {
         if (dependencies
                         .state()
                         .history()
                         .deletedUpTo(isOfQueue(wanted), wanted.source().name())
                 > wanted.replay()) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + wanted.source());
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + wanted.source());
         }
     }
 
@@ -284,21 +284,21 @@ public final class ReplayRequestHandler implements RequestHandler {
     }
 
     private void advance(BrokerConnection connection, ReplayParameters wanted, MessageSelector selector)
-            throws RejectedException {
-        ProducerSequences producers = dependencies.state().producers();
+            throws RequestRejectedException {
+        DuplicateSendDetector producers = dependencies.state().producers();
         long replayed = producers.lastSequence(wanted.replay());
         long last = producers.lastSequence(endOf(wanted.replay()));
         if (!isKnown(wanted.replay())) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
                     "no such replay, or it has expired; start a new one: replay=" + wanted.replay());
         }
-        ReplayStep former = steps.remove(wanted.replay());
+        HistoryReplayStep former = steps.remove(wanted.replay());
         if (former != null) {
             former.supersede();
         }
         if (steps.size() >= LIMIT) {
-            throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
         }
         producers.abandon(wanted.replay(), clock.time());
         producers.abandon(endOf(wanted.replay()), clock.time());
@@ -317,14 +317,14 @@ public final class ReplayRequestHandler implements RequestHandler {
             return;
         }
         requireSource(wanted);
-        HistoryReader history = place != null && place.isFor(wanted) ? place.past() : open(wanted, selector, after);
-        ReplayStep step = new ReplayStep(dependencies, this, connection, wanted, history, last);
+        MessageHistoryReader history = place != null && place.isFor(wanted) ? place.past() : open(wanted, selector, after);
+        HistoryReplayStep step = new HistoryReplayStep(dependencies, this, connection, wanted, history, last);
         steps.put(wanted.replay(), step);
         step.schedule();
     }
 
     /** Responds to the client when a step has finished its share. */
-    void onDone(BrokerConnection connection, ReplayParameters wanted, long count, HistoryReader history) {
+    void onDone(BrokerConnection connection, ReplayParameters wanted, long count, MessageHistoryReader history) {
         if (!history.isAtEnd()) {
             cursors.put(wanted.replay(), new ReplayCursor(wanted.source(), wanted.selector(), history));
         }
@@ -334,7 +334,7 @@ public final class ReplayRequestHandler implements RequestHandler {
     }
 
     /** Unregisters a finished or failed step. */
-    void onEnded(ReplayStep step, long replay) {
+    void onEnded(HistoryReplayStep step, long replay) {
         steps.remove(replay, step);
     }
 

@@ -2,16 +2,16 @@ package io.epona.broker.admin;
 
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.destination.DestinationPolicies;
-import io.epona.broker.inbound.RequestHandler;
-import io.epona.broker.index.IndexedLog;
+import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.inbound.ClientRequestHandler;
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;
@@ -39,7 +39,7 @@ import org.agrona.concurrent.EpochClock;
 /**
  * Serves monitoring requests: looks up the report by name, authorizes the client and encodes one page. Event loop only.
  */
-public final class ReportRequestHandler implements RequestHandler {
+public final class ReportRequestHandler implements ClientRequestHandler {
     private static final int CELL_LENGTH =
             InspectedEncoder.CellsEncoder.sbeBlockLength() + InspectedEncoder.CellsEncoder.textHeaderLength();
 
@@ -51,8 +51,8 @@ public final class ReportRequestHandler implements RequestHandler {
 
     public ReportRequestHandler(
             ReportSources subjects,
-            ClusterLeadership leadership,
-            CoreSettings settings,
+            ClusterLeaderControl leadership,
+            BrokerCoreSettings settings,
             AccessControl access,
             ResponseSender answers,
             EpochClock clock) {
@@ -61,18 +61,18 @@ public final class ReportRequestHandler implements RequestHandler {
         BrokerState state = subjects.state();
         DeliveryScheduler deliveries = subjects.deliveries();
         ConnectionRegistry connections = subjects.connections();
-        IndexedLog log = subjects.log();
+        IndexedJournal log = subjects.log();
         boolean isDurable = settings.isDurable();
         byName.put(
                 "status",
-                new StatusReport(state, deliveries, subjects.throttle(), settings, connections, log.journal(), clock));
+                new BrokerStatusReport(state, deliveries, subjects.throttle(), settings, connections, log.journal(), clock));
         byName.put("cluster", new ClusterReport(leadership::view));
         byName.put("syncs", new FsyncLatencyReport(log.journal()));
-        byName.put("stages", new StageLatencyReport(deliveries.stages()));
+        byName.put("stages", new MessageStageLatencyReport(deliveries.stages()));
         byName.put("connections", new ConnectionReport(connections));
         byName.put("consumers", new ConsumerReport(state, connections, false));
         byName.put("slowConsumers", new ConsumerReport(state, connections, true));
-        byName.put("browsableQueue", new BrowsableQueueReport(state.destinations()));
+        byName.put("browsableQueue", new QueueExistenceReport(state.destinations()));
         byName.put("schedules", new ScheduleReport(subjects.timetable()));
         byName.put("delayedMessages", new DelayedMessageReport(state.destinations(), deliveries));
         byName.put("pastMessages", new MessageHistoryReport(state.publisher(), log, state.history(), isDurable));
@@ -88,9 +88,9 @@ public final class ReportRequestHandler implements RequestHandler {
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
             ConnectionRegistry connections,
-            DestinationPolicies policies,
+            DestinationPolicyResolver policies,
             CronScheduler timetable,
-            IndexedLog log) {}
+            IndexedJournal log) {}
 
     @Override
     public boolean handle(
@@ -107,7 +107,7 @@ public final class ReportRequestHandler implements RequestHandler {
         answers.readOnly(connection, request, () -> {
             Report report = byName.get(name);
             if (report == null) {
-                throw new RejectedException(
+                throw new RequestRejectedException(
                         ErrorCode.NOT_SUPPORTED, "no such report: report=" + name + " known=" + byName.keySet());
             }
             ConnectionAuthorizer permissions = connection.permissions();

@@ -2,10 +2,10 @@ package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationNameValidator;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.inbound.RequestHandler;
+import io.epona.broker.inbound.ClientRequestHandler;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.EnumFieldDecoder;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.schedule.CronExpression;
 import io.epona.broker.schedule.CronSchedule;
 import io.epona.broker.schedule.CronScheduler;
@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
 /** Creates and deletes cron schedules. Event loop only. */
-public final class ScheduleRequestHandler implements RequestHandler {
+public final class ScheduleRequestHandler implements ClientRequestHandler {
     /** The maximum number of schedules. All of them are scanned whenever one is due. */
     private static final int LIMIT = 10_000;
 
@@ -62,19 +62,19 @@ public final class ScheduleRequestHandler implements RequestHandler {
 
     /** An action that may be rejected. */
     private interface ScheduleAction {
-        void run() throws RejectedException;
+        void run() throws RequestRejectedException;
     }
 
     private void attempt(BrokerConnection connection, long request, ScheduleAction work) {
         try {
             work.run();
             answers.doneWhenDurable(connection, request);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             answers.reject(connection, request, e);
         }
     }
 
-    private void create(BrokerConnection connection, CreateScheduleDecoder frame) throws RejectedException {
+    private void create(BrokerConnection connection, CreateScheduleDecoder frame) throws RequestRejectedException {
         DestinationKind kind = EnumFieldDecoder.of(frame::kind, DestinationKind.NULL_VAL);
         Map<String, String> properties = new TreeMap<>();
         for (CreateScheduleDecoder.PropertiesDecoder property : frame.properties()) {
@@ -114,23 +114,23 @@ public final class ScheduleRequestHandler implements RequestHandler {
     }
 
     private void validate(BrokerConnection connection, String name, DestinationKind kind, PermissionScope scope)
-            throws RejectedException {
+            throws RequestRejectedException {
         connection.permissions().require(Permission.ADMINISTER, scope);
         connection.permissions().require(Permission.SEND, scope);
         DestinationNameValidator.check(name);
         if (kind == DestinationKind.NONE
                 || TemporaryDestinations.isTemporary(scope.name())
                 || kind == DestinationKind.TOPIC && NamePattern.isPattern(scope.name())) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "invalid destination for a schedule: destination=" + scope);
         } else if (timetable.schedules().find(name) != null) {
             throw rejection("schedule exists, delete it first: name=" + name);
         } else if (timetable.schedules().all().size() >= LIMIT) {
-            throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many schedules: limit=" + LIMIT);
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many schedules: limit=" + LIMIT);
         }
     }
 
-    private static CronExpression parse(String cron, String zone) throws RejectedException {
+    private static CronExpression parse(String cron, String zone) throws RequestRejectedException {
         if (Utf8.encode(cron).length > Protocol.MAX_TEXT_LENGTH) {
             throw rejection("cron line is too long: limit=" + Protocol.MAX_TEXT_LENGTH);
         }
@@ -143,7 +143,7 @@ public final class ScheduleRequestHandler implements RequestHandler {
         }
     }
 
-    private void delete(BrokerConnection connection, String name) throws RejectedException {
+    private void delete(BrokerConnection connection, String name) throws RequestRejectedException {
         CronSchedule schedule = timetable.schedules().find(name);
         if (schedule == null) {
             throw rejection("no such schedule: name=" + name);
@@ -156,7 +156,7 @@ public final class ScheduleRequestHandler implements RequestHandler {
         connection.permissions().audit("unscheduled", "name", name, "destination", scope);
     }
 
-    private static RejectedException rejection(String text) {
-        return new RejectedException(ErrorCode.ILLEGAL_STATE, text);
+    private static RequestRejectedException rejection(String text) {
+        return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, text);
     }
 }

@@ -1,14 +1,14 @@
 package io.epona.broker.catchup;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRewriter;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.journal.JournalFailedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,20 +43,20 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     /** The retry delay when the disk or heap has no room. */
     private static final long ROOM_PAUSE_MS = 1_000;
 
-    private final CatchUpCoordinator owner;
+    private final SubscriptionCatchUpCoordinator owner;
     private final MessageQueue queue;
     private final SubscriptionDefinition terms;
     /** The filter that applies once the subscription has caught up. */
     private final SubscriptionFilter admission;
 
-    private final MessageRewriter rewriter = new MessageRewriter();
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
     private final List<Runnable> waiters = new ArrayList<>(1);
     /** Whether messages keep their numbers, and thus their age. They do not where an age limit would evict them. */
     private final boolean keepsNumbers;
 
     private final boolean isReferring;
 
-    private HistoryReader history;
+    private MessageHistoryReader history;
     private long historyEnd;
     /** The append position at the end of the last task, which may itself have appended. */
     private long logEnd;
@@ -69,7 +69,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private int count;
 
     CatchUpSubscription(
-            CatchUpCoordinator owner, MessageQueue queue, SubscriptionDefinition terms, HistoryReader history) {
+            SubscriptionCatchUpCoordinator owner, MessageQueue queue, SubscriptionDefinition terms, MessageHistoryReader history) {
         this.owner = owner;
         this.othersNs = owner.loop().nanoTime() - OTHERS_NS;
         this.queue = queue;
@@ -135,7 +135,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             owner.state().effects().deferrable(true).run(this::copySome);
             isCaughtUp = reachesEnd && history.isAtEnd();
         } catch (JournalFailedException e) {
-            CatchUpCoordinator.logLoss(queue, e.getMessage());
+            SubscriptionCatchUpCoordinator.logLoss(queue, e.getMessage());
             isCaughtUp = !e.isDamage() && !history.skipGap();
         }
         if (isCaughtUp) {
@@ -193,7 +193,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     /** For a durable subscription, the copies of one task and its progress are one record group. */
     private void copySome() {
-        EffectWriter effects = owner.state().effects();
+        JournalEffectWriter effects = owner.state().effects();
         count = 0;
         if (!queue.isDurable()) {
             copyAll();
@@ -203,7 +203,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             effects.joinNext(this::copyAll);
         } finally {
             // Also if nothing was copied, or the journal is corrupt after the copies: the pin has advanced.
-            owner.recordProgress(CatchUpProgress.CAUGHT_UP, queue, history.number());
+            owner.recordProgress(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
         }
     }
 
@@ -219,7 +219,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
      * still copied, because compaction may have passed them and be about to drop the segment.
      */
     private void store(StoredMessage found, long dueMs) {
-        MessagePublisher publisher = owner.state().publisher();
+        SentMessageRouter publisher = owner.state().publisher();
         if (isReferring && history.position() >= owner.log().journal().oldestEndPosition()) {
             publisher.addByReference(queue, found, history.number(), history.position(), dueMs);
         } else {

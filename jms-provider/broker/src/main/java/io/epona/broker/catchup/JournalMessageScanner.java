@@ -5,17 +5,17 @@ import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.history.HistoryMetadata;
-import io.epona.broker.index.IndexQuery;
-import io.epona.broker.index.IndexedLog;
-import io.epona.broker.index.IndexedLogScan;
-import io.epona.broker.index.LogPins;
-import io.epona.broker.index.LogReadBudget;
-import io.epona.broker.store.MessageRecord;
+import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.index.MessageIndexQuery;
+import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.index.IndexedJournalScan;
+import io.epona.broker.index.JournalReaderPins;
+import io.epona.broker.index.JournalReadBudget;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -35,16 +35,16 @@ public final class JournalMessageScanner {
 
     private static final int ANY_DESTINATION = -1;
 
-    private final HistoryMetadata history;
-    private final LogPins.Pin pin;
+    private final MessageHistoryMetadata history;
+    private final JournalReaderPins.Pin pin;
     /** The destination whose history must be complete, or {@link #ANY_DESTINATION}. */
     private final int destination;
 
     private final Journal journal;
-    private final IndexQuery query;
-    private final LogReadBudget budget = new LogReadBudget();
-    private final RecordView record = new RecordView();
-    private final MessageRecord message = new MessageRecord();
+    private final MessageIndexQuery query;
+    private final JournalReadBudget budget = new JournalReadBudget();
+    private final JournalRecordView record = new JournalRecordView();
+    private final JournalMessageRecord message = new JournalMessageRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
     private long number;
@@ -63,7 +63,7 @@ public final class JournalMessageScanner {
     private long anchor;
 
     private boolean isAtEnd;
-    private IndexedLogScan walk;
+    private IndexedJournalScan walk;
 
     /** Start positions of the large transactions that began after the first message, by transaction number. */
     private final Long2LongHashMap transactionStarts = new Long2LongHashMap(NONE);
@@ -83,12 +83,12 @@ public final class JournalMessageScanner {
      *
      * @param query an index query for the wanted messages, though others may be returned too; null for all
      */
-    public JournalMessageScanner(IndexedLog log, HistoryMetadata history, long after, IndexQuery query) {
+    public JournalMessageScanner(IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query) {
         this(log, history, after, query, ANY_DESTINATION);
     }
 
     private JournalMessageScanner(
-            IndexedLog log, HistoryMetadata history, long after, IndexQuery query, int destination) {
+            IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
         this.journal = log.journal();
         this.history = history;
         this.query = query;
@@ -106,7 +106,7 @@ public final class JournalMessageScanner {
      * destination.
      */
     static JournalMessageScanner ofDestination(
-            IndexedLog log, HistoryMetadata history, long after, IndexQuery query, int destination) {
+            IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
         return new JournalMessageScanner(log, history, after, query, destination);
     }
 
@@ -235,14 +235,14 @@ public final class JournalMessageScanner {
 
     /** Whether a committed transaction may have wanted messages. Throws if some of them may have been dropped. */
     private boolean isToBeRead(long committedTransaction) {
-        HistoryMetadata.CommittedLargeTransaction commit = history.commitOf(committedTransaction);
+        MessageHistoryMetadata.CommittedLargeTransaction commit = history.commitOf(committedTransaction);
         if (destination == ANY_DESTINATION || commit == null) {
             return true;
         }
         boolean isTruncated = committedTransaction <= history.segments().dropped();
         if (isTruncated && commit.involves(destination) && commit.lastMessage() > number) {
             throw new JournalFailedException("start of a transaction was dropped from the log: committed="
-                    + HistoryReader.timeOf(committed.shift()));
+                    + MessageHistoryReader.timeOf(committed.shift()));
         }
         return !isTruncated && commit.involves(destination);
     }
@@ -268,7 +268,7 @@ public final class JournalMessageScanner {
     }
 
     /** The current message, valid until this scanner or the journal is next used. */
-    public MessageRecord message() {
+    public JournalMessageRecord message() {
         return message;
     }
 
@@ -301,7 +301,7 @@ public final class JournalMessageScanner {
         return isAtEnd;
     }
 
-    LogPins.Pin pin() {
+    JournalReaderPins.Pin pin() {
         return pin;
     }
 

@@ -2,15 +2,15 @@ package io.epona.broker.catchup;
 
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueIterator;
-import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
-import io.epona.broker.store.MessageRewriter;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -34,12 +34,12 @@ final class SubscriptionSeek {
     /** The longest that a caller waits for the seek to end, because requests time out. */
     private static final long WAIT_MS = 5_000;
 
-    private final CatchUpCoordinator owner;
+    private final SubscriptionCatchUpCoordinator owner;
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
     private final MessageQueue queue;
-    private final HistoryReader reader;
-    private final MessageRewriter rewriter = new MessageRewriter();
+    private final MessageHistoryReader reader;
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
     private final List<Runnable> waiters = new ArrayList<>(1);
     private BrokerEventLoop.Timer waitTimer;
     private int skipPriority = MessageQueue.PRIORITIES - 1;
@@ -49,7 +49,7 @@ final class SubscriptionSeek {
     private boolean isOver;
     private String gap;
 
-    SubscriptionSeek(CatchUpCoordinator owner, DeliveryScheduler deliveries, MessageQueue queue, HistoryReader reader) {
+    SubscriptionSeek(SubscriptionCatchUpCoordinator owner, DeliveryScheduler deliveries, MessageQueue queue, MessageHistoryReader reader) {
         this.owner = owner;
         this.state = owner.state();
         this.deliveries = deliveries;
@@ -101,7 +101,7 @@ final class SubscriptionSeek {
             onGap(e.getMessage());
             isRead = !reader.skipGap();
         }
-        owner.recordProgress(CatchUpProgress.MERGED, queue, reader.number());
+        owner.recordProgress(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
     }
 
     private void merge() {
@@ -115,21 +115,21 @@ final class SubscriptionSeek {
     }
 
     private void restoreMessage() {
-        owner.clearProgress(CatchUpProgress.SKIP_TO, queue);
+        owner.clearProgress(SubscriptionCatchUpProgress.SKIP_TO, queue);
         if (owner.throttle().isDiskFull()
                 || !owner.throttle().hasRoomFor(reader.message().length())) {
             // Waiting for room would keep consumers from draining the backlog, which may be what fills the disk.
             onGap(owner.throttle().describeFullDisk());
             isRead = true;
-        } else if (!owner.throttle().heap().tryCharge(HeapBudget.Use.STORAGE, HeapSizes.ENTRY)) {
+        } else if (!owner.throttle().heap().tryCharge(HeapBudget.Use.STORAGE, ObjectSizeEstimates.ENTRY)) {
             onGap(owner.throttle()
                     .heap()
-                    .reject(ErrorCode.RESOURCES_EXHAUSTED, HeapSizes.ENTRY)
+                    .reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY)
                     .getMessage());
             isRead = true;
         } else {
             // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
-            ObservedQueue.release(queue);
+            QueueObserverView.release(queue);
             long dueMs = reader.dueMs(owner.nowMs());
             state.publisher()
                     .storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
@@ -139,15 +139,15 @@ final class SubscriptionSeek {
     /** The missing messages may have been consumed, so the seek counts as going backwards. */
     private void onGap(String reason) {
         gap = reason;
-        CatchUpCoordinator.logLoss(queue, reason);
-        owner.clearProgress(CatchUpProgress.SKIP_TO, queue);
+        SubscriptionCatchUpCoordinator.logLoss(queue, reason);
+        owner.clearProgress(SubscriptionCatchUpProgress.SKIP_TO, queue);
     }
 
     /** @return whether all messages that are to be skipped have been removed */
     private boolean skipSome() {
-        long last = state.producers().lastSequence(CatchUpProgress.SKIP_TO.producerOf(queue));
+        long last = state.producers().lastSequence(SubscriptionCatchUpProgress.SKIP_TO.producerOf(queue));
         QueueIterator walk = new QueueIterator(queue, last, skipPriority, skipNumber);
-        ScanBudget budget = new ScanBudget();
+        QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
         List<QueueEntryChunk> chunks = new ArrayList<>();
         IntArrayList indexes = new IntArrayList();

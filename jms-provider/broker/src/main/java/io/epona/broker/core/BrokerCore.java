@@ -3,14 +3,14 @@ package io.epona.broker.core;
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.access.LoginFailureBackoff;
 import io.epona.broker.admin.AdminRequestHandler;
-import io.epona.broker.admin.ClusterLeadership;
+import io.epona.broker.admin.ClusterLeaderControl;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ReportRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
-import io.epona.broker.admin.StartPositionHandler;
-import io.epona.broker.admin.StepDownHandler;
-import io.epona.broker.catchup.CatchUpCoordinator;
-import io.epona.broker.delivery.BacklogIndexer;
+import io.epona.broker.admin.SubscriptionSeekHandler;
+import io.epona.broker.admin.LeaderStepDownHandler;
+import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.delivery.BacklogIndexUpdater;
 import io.epona.broker.delivery.DeadLetterMover;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DeliveryStatistics;
@@ -18,31 +18,31 @@ import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.ExpiredMessageHandler;
 import io.epona.broker.delivery.MessageDeadlineTimer;
 import io.epona.broker.delivery.MessageRemover;
-import io.epona.broker.delivery.OverflowEvictor;
+import io.epona.broker.delivery.QueueOverflowEvictor;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.BacklogIndexRegistry;
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.inbound.ClientRequestDecoder;
 import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.inbound.ConnectionAcceptor;
 import io.epona.broker.inbound.XaRequestDecoder;
-import io.epona.broker.index.IndexedLog;
-import io.epona.broker.integrity.LogScrubber;
-import io.epona.broker.integrity.MessageQuarantine;
-import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.integrity.JournalCorruptionScanner;
+import io.epona.broker.integrity.DamagedMessageQuarantine;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerAudit;
+import io.epona.broker.recovery.BrokerConsistencyCheck;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.recovery.Checkpointer;
-import io.epona.broker.recovery.LogCompactor;
-import io.epona.broker.recovery.LogRetention;
+import io.epona.broker.recovery.BrokerStateCheckpointer;
+import io.epona.broker.recovery.JournalCompactor;
+import io.epona.broker.recovery.JournalRetention;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.PendingConfirmations;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerFrameEncoder;
@@ -50,21 +50,21 @@ import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
-import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.TopicBackpressure;
 import io.epona.broker.session.XaRequestExecutor;
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.transaction.TransactionCheckSender;
-import io.epona.broker.transaction.TransactionResources;
+import io.epona.broker.transaction.TransactionStatusCheckSender;
+import io.epona.broker.transaction.TransactionDependencies;
 import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchCompleter;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.RecoveryHandler;
-import io.epona.journal.timing.FlightRecording;
+import io.epona.journal.JournalRecoveryHandler;
+import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.protocol.ErrorCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,33 +87,33 @@ public final class BrokerCore {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
-    private final IndexedLog log;
+    private final IndexedJournal log;
     private final BrokerState state;
-    private final SessionDependencies service;
-    private final CatchUpCoordinator catchUp;
+    private final BrokerSessionDependencies service;
+    private final SubscriptionCatchUpCoordinator catchUp;
     private final TemporaryDestinationHandler temporaryRequests;
     private final ConnectionAcceptor acceptor;
     private final ConnectionRegistry connections;
-    private final Checkpointer checkpoints;
-    private final BrokerAudit audit;
-    private final MessageQuarantine quarantine;
+    private final BrokerStateCheckpointer checkpoints;
+    private final BrokerConsistencyCheck audit;
+    private final DamagedMessageQuarantine quarantine;
     private final CronScheduler scheduler;
     private final DutyCycle dutyCycle;
-    private final RestartGracePeriod gracePeriod;
-    private final ClusterLeadership leadership = new ClusterLeadership();
-    private IntSupplier commonVersion = () -> EffectsFormat.SUPPORTED;
+    private final ClientResumeGracePeriod gracePeriod;
+    private final ClusterLeaderControl leadership = new ClusterLeaderControl();
+    private IntSupplier commonVersion = () -> EffectsSchemaVersions.SUPPORTED;
 
     /**
      * Rebuilds the state from the journal.
      *
      * @throws JournalOpenException if the journal cannot be opened
      */
-    public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
+    public BrokerCore(BrokerCoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
         this.loop = loop;
         this.clock = clock;
-        ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
-        DestinationPolicies policies = new DestinationPolicies(settings.destinations());
+        QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
+        DestinationPolicyResolver policies = new DestinationPolicyResolver(settings.destinations());
         this.state = BrokerState.empty(settings, policies, deadlines, this::onWork, clock);
         BrokerRecovery recovery = new BrokerRecovery(state);
         this.journal = opener.open(recovery);
@@ -121,7 +121,7 @@ public final class BrokerCore {
         state.open(journal);
         // These queues cannot be consumed, but compaction must stall rather than drop their messages.
         recovery.unknownQueues().forEach(state.stores().references()::retainAll);
-        this.log = new IndexedLog(journal, policies::indexedProperties, loop);
+        this.log = new IndexedJournal(journal, policies::indexedProperties, loop);
         QueuedMessageReader reader = new QueuedMessageReader(journal, state.stores());
         ProducerThrottle throttle = new ProducerThrottle(journal, state.stores().memory(), settings, clock);
         MessageRemover removal = new MessageRemover(state.stores());
@@ -133,10 +133,10 @@ public final class BrokerCore {
         DeliveryScheduler deliveries = new DeliveryScheduler(
                 log, clock, policies, new DeliveryScheduler.DequeueHandlers(removal, expiry, returns, traffic), reader);
         BacklogIndexRegistry backlogs = state.destinations().targets().backlogs();
-        OverflowEvictor overflow =
-                new OverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
-        BacklogIndexer backlogIndexer =
-                new BacklogIndexer(backlogs, deliveries, state.publisher(), state.effects(), clock);
+        QueueOverflowEvictor overflow =
+                new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
+        BacklogIndexUpdater backlogIndexer =
+                new BacklogIndexUpdater(backlogs, deliveries, state.publisher(), state.effects(), clock);
         MessageDeadlineTimer dueMessages = new MessageDeadlineTimer(deadlines, expiry, loop, clock);
         this.service = sessionDependencies(
                 settings,
@@ -145,28 +145,28 @@ public final class BrokerCore {
                 state,
                 deliveries,
                 space(settings, state, reader, throttle));
-        this.catchUp = new CatchUpCoordinator(loop, state, deliveries, throttle, log, clock, settings.isDurable());
+        this.catchUp = new SubscriptionCatchUpCoordinator(loop, state, deliveries, throttle, log, clock, settings.isDurable());
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
         this.connections = new ConnectionRegistry(service);
-        this.gracePeriod = new RestartGracePeriod(service, connections);
-        throttle.heap().setCensus(new HeapCensus(state, connections));
+        this.gracePeriod = new ClientResumeGracePeriod(service, connections);
+        throttle.heap().setCensus(new HeapUsageCounter(state, connections));
         this.scheduler = scheduler(throttle);
         this.acceptor = new ConnectionAcceptor(service, connections, requests(policies));
         List<JournaledState> recorded = new ArrayList<>(state.journaledParts());
         recorded.add(connections);
-        LogRetention retained = new LogRetention(journal, policies, clock);
+        JournalRetention retained = new JournalRetention(journal, policies, clock);
         retained.keepFor(log.pins()::oldest, state);
-        LogCompactor reclaim = new LogCompactor(journal, state, recorded, retained, loop::nanoTime);
-        this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
-        this.quarantine = new MessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
-        this.audit = new BrokerAudit(state, journal, recovery.unknownQueues());
+        JournalCompactor reclaim = new JournalCompactor(journal, state, recorded, retained, loop::nanoTime);
+        this.checkpoints = new BrokerStateCheckpointer(journal, state, recorded, recovery);
+        this.quarantine = new DamagedMessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
+        this.audit = new BrokerConsistencyCheck(state, journal, recovery.unknownQueues());
         JournalMaintenance maintenance = new JournalMaintenance(settings, loop, log, reclaim, checkpoints, gracePeriod);
         this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance, clock);
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 
     /** Builds the handlers for all client and administrator requests. */
-    private ClientRequestDecoder requests(DestinationPolicies policies) {
+    private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
         DeliveryScheduler deliveries = service.deliveries();
         ProducerThrottle throttle = service.throttle();
         XaBranchAssociations branches = service.branches();
@@ -190,21 +190,21 @@ public final class BrokerCore {
                                 log,
                                 isDurable,
                                 clock),
-                        new StartPositionHandler(state, catchUp, log, isDurable, loop, responses),
+                        new SubscriptionSeekHandler(state, catchUp, log, isDurable, loop, responses),
                         new ScheduleRequestHandler(state, scheduler, responses),
-                        new StepDownHandler(leadership, loop, responses),
+                        new LeaderStepDownHandler(leadership, loop, responses),
                         new XaRequestDecoder(new XaRequestExecutor(branches, completion, loop, responses)),
                         new ReportRequestHandler(
                                 subjects, leadership, service.settings(), service.access(), responses, clock)));
     }
 
-    private TransactionCheckSender transactionChecks() {
-        return new TransactionCheckSender(
+    private TransactionStatusCheckSender transactionChecks() {
+        return new TransactionStatusCheckSender(
                 loop,
                 service.throttle(),
                 clock,
                 state.branches(),
-                new TransactionCheckSender.CheckSenderContext(
+                new TransactionStatusCheckSender.CheckSenderContext(
                         state.destinations(), state.publisher(), state.producers(), state.effects()));
     }
 
@@ -221,9 +221,9 @@ public final class BrokerCore {
                         state.effects()));
     }
 
-    private static TransactionResources space(
-            CoreSettings settings, BrokerState state, QueuedMessageReader reader, ProducerThrottle throttle) {
-        return new TransactionResources(
+    private static TransactionDependencies space(
+            BrokerCoreSettings settings, BrokerState state, QueuedMessageReader reader, ProducerThrottle throttle) {
+        return new TransactionDependencies(
                 state.stores(),
                 state.publisher(),
                 state.large(),
@@ -233,19 +233,19 @@ public final class BrokerCore {
                 settings.limits().transactionMemory(settings.isDurable()));
     }
 
-    private static SessionDependencies sessionDependencies(
-            CoreSettings settings,
+    private static BrokerSessionDependencies sessionDependencies(
+            BrokerCoreSettings settings,
             AccessControl access,
             BrokerEventLoop loop,
             BrokerState state,
             DeliveryScheduler deliveries,
-            TransactionResources space) {
-        return new SessionDependencies(
+            TransactionDependencies space) {
+        return new BrokerSessionDependencies(
                 settings,
                 access,
                 loop,
                 state,
-                new PendingConfirmations(deliveries.stages()),
+                new ResponsesAwaitingDurability(deliveries.stages()),
                 new BrokerFrameEncoder(),
                 deliveries,
                 space.throttle(),
@@ -258,7 +258,7 @@ public final class BrokerCore {
     @FunctionalInterface
     public interface JournalOpener {
         /** Opens the journal. The core uses it, and the caller closes it. */
-        Journal open(RecoveryHandler onRecovered) throws JournalOpenException;
+        Journal open(JournalRecoveryHandler onRecovered) throws JournalOpenException;
     }
 
     /** Stores the log's search indexes in the given directory. Must be called before {@link #start}. */
@@ -269,7 +269,7 @@ public final class BrokerCore {
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void startScrubber(long bytesPerSecond) {
         if (bytesPerSecond > 0 && service.settings().isDurable()) {
-            new LogScrubber(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
+            new JournalCorruptionScanner(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
         }
     }
 
@@ -333,7 +333,7 @@ public final class BrokerCore {
 
     /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */
     public void endCycle() {
-        DutyCycleEvent event = FlightRecording.isOn() ? DutyCycleEvent.begun() : null;
+        DutyCycleEvent event = FlightRecorderDetector.isOn() ? DutyCycleEvent.begun() : null;
         activateFormat();
         dutyCycle.run();
         if (event != null) {

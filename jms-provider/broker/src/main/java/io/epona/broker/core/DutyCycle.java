@@ -1,20 +1,20 @@
 package io.epona.broker.core;
 
-import io.epona.broker.delivery.BacklogIndexer;
+import io.epona.broker.delivery.BacklogIndexUpdater;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.MessageDeadlineTimer;
-import io.epona.broker.delivery.MessagePublisher;
-import io.epona.broker.delivery.OverflowEvictor;
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.GroupCommitDelay;
-import io.epona.broker.runtime.PendingConfirmations;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.TopicBackpressure;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.journal.Journal;
 import org.agrona.concurrent.EpochClock;
 
@@ -34,31 +34,31 @@ final class DutyCycle {
     /** The maximum number of producers expired in one duty cycle. */
     private static final int FORGET_LIMIT = 1_000;
 
-    private final CoreSettings settings;
+    private final BrokerCoreSettings settings;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
-    private final EffectWriter effects;
-    private final MessagePublisher publisher;
-    private final ProducerSequences producers;
+    private final JournalEffectWriter effects;
+    private final SentMessageRouter publisher;
+    private final DuplicateSendDetector producers;
     private final DestinationRegistry destinations;
-    private final PendingConfirmations confirmations;
+    private final ResponsesAwaitingDurability confirmations;
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
     private final TopicBackpressure topicBackpressure;
-    private final BacklogIndexer backlogIndexer;
+    private final BacklogIndexUpdater backlogIndexer;
     private final MessageDeadlineTimer dueMessages;
-    private final OverflowEvictor overflow;
+    private final QueueOverflowEvictor overflow;
     private final JournalMaintenance maintenance;
     private final GroupCommitDelay groupCommit;
     private boolean isWriteScheduled;
 
     DutyCycle(
-            SessionDependencies service,
+            BrokerSessionDependencies service,
             Journal journal,
-            BacklogIndexer backlogIndexer,
+            BacklogIndexUpdater backlogIndexer,
             MessageDeadlineTimer dueMessages,
-            OverflowEvictor overflow,
+            QueueOverflowEvictor overflow,
             JournalMaintenance maintenance,
             EpochClock clock) {
         this.settings = service.settings();

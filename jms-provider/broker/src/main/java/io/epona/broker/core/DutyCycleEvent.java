@@ -16,7 +16,7 @@ import jdk.jfr.Threshold;
 @StackTrace(false)
 @Threshold("20 ms")
 final class DutyCycleEvent extends Event {
-    /** Call only while {@linkplain io.epona.journal.timing.FlightRecording#isOn a recording is active}. */
+    /** Call only while {@linkplain io.epona.journal.timing.FlightRecorderDetector#isOn a recording is active}. */
     static DutyCycleEvent begun() {
         DutyCycleEvent event = new DutyCycleEvent();
         event.begin();

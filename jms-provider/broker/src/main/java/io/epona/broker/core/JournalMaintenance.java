@@ -1,30 +1,30 @@
 package io.epona.broker.core;
 
-import io.epona.broker.index.IndexedLog;
-import io.epona.broker.recovery.Checkpointer;
-import io.epona.broker.recovery.LogCompactor;
+import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.recovery.BrokerStateCheckpointer;
+import io.epona.broker.recovery.JournalCompactor;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 
 /** Indexes, compacts and checkpoints the journal, a bounded amount in each duty cycle. Event loop only. */
 final class JournalMaintenance {
     private static final int UPKEEP_PAUSE_MS = 1;
 
-    private final CoreSettings settings;
+    private final BrokerCoreSettings settings;
     private final BrokerEventLoop loop;
-    private final IndexedLog log;
-    private final LogCompactor compactor;
-    private final Checkpointer checkpoints;
-    private final RestartGracePeriod gracePeriod;
+    private final IndexedJournal log;
+    private final JournalCompactor compactor;
+    private final BrokerStateCheckpointer checkpoints;
+    private final ClientResumeGracePeriod gracePeriod;
     private boolean isUpkeepScheduled;
 
     JournalMaintenance(
-            CoreSettings settings,
+            BrokerCoreSettings settings,
             BrokerEventLoop loop,
-            IndexedLog log,
-            LogCompactor compactor,
-            Checkpointer checkpoints,
-            RestartGracePeriod gracePeriod) {
+            IndexedJournal log,
+            JournalCompactor compactor,
+            BrokerStateCheckpointer checkpoints,
+            ClientResumeGracePeriod gracePeriod) {
         this.settings = settings;
         this.loop = loop;
         this.log = log;

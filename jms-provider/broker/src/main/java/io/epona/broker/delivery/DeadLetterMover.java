@@ -1,19 +1,19 @@
 package io.epona.broker.delivery;
 
 import io.epona.broker.destination.DeadLetterRoutes;
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRewriter;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,22 +28,22 @@ import org.slf4j.LoggerFactory;
 public final class DeadLetterMover {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadLetterMover.class);
 
-    private final DestinationPolicies policies;
+    private final DestinationPolicyResolver policies;
     private final DeadLetterRoutes routes;
     private final DestinationRegistry destinations;
-    private final MessagePublisher publisher;
+    private final SentMessageRouter publisher;
     private final MessageRemover removal;
     private final ProducerThrottle throttle;
     private final DeliveryStatistics traffic;
     private final QueuedMessageReader reader;
-    private final MessageRewriter rewriter = new MessageRewriter();
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
     private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList removed = new LongArrayList();
 
     public DeadLetterMover(
-            DestinationPolicies policies,
+            DestinationPolicyResolver policies,
             DestinationRegistry destinations,
-            MessagePublisher publisher,
+            SentMessageRouter publisher,
             MessageRemover removal,
             ProducerThrottle throttle,
             DeliveryStatistics traffic,
@@ -128,7 +128,7 @@ public final class DeadLetterMover {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
         if (destinations.findQueue(target) == null
-                && !throttle.heap().tryCharge(HeapBudget.Use.DRAINING, HeapSizes.ofDestination(target))) {
+                && !throttle.heap().tryCharge(HeapBudget.Use.DRAINING, ObjectSizeEstimates.ofDestination(target))) {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
         try {
@@ -138,7 +138,7 @@ public final class DeadLetterMover {
             }
             move(queue, chunk, index, to, properties(cause, nowMs));
             return DeadLetterOutcome.MOVED;
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             LOGGER.warn(
                     "message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
             return DeadLetterOutcome.TO_BE_KEPT;

@@ -1,20 +1,20 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.destination.DestinationPolicies;
-import io.epona.broker.index.IndexedLog;
+import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.queue.CpuCachePrefetcher;
-import io.epona.broker.queue.DispatchResult;
-import io.epona.broker.queue.DispatchTurn;
+import io.epona.broker.queue.DispatchStopReason;
+import io.epona.broker.queue.QueueDispatchTurn;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueConsumer;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.settings.Tracking;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRewriter;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.journal.Journal;
 import io.epona.protocol.transport.ChunkedQueue;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -43,10 +43,10 @@ public final class DeliveryScheduler {
     /** With this many scheduled queues, a dispatch takes noticeably long. */
     private static final int MANY_QUEUES = 16;
 
-    private final IndexedLog log;
+    private final IndexedJournal log;
     private final Journal journal;
     private final EpochClock clock;
-    private final DestinationPolicies policies;
+    private final DestinationPolicyResolver policies;
     private final MessageRemover removal;
     private final ExpiredMessageHandler expiry;
     private final RedeliveryHandler redelivery;
@@ -59,8 +59,8 @@ public final class DeliveryScheduler {
 
     private final LongArrayQueue awaitedPositions = new LongArrayQueue();
     private final QueuedMessageReader message;
-    private final MessageRewriter rewriter = new MessageRewriter();
-    private final DispatchTurn turn;
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final QueueDispatchTurn turn;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** Tasks to run when a queue has delivered all that it currently can. */
     private final Map<MessageQueue, List<Runnable>> afterTurnTasks = new HashMap<>();
@@ -73,9 +73,9 @@ public final class DeliveryScheduler {
     private long dispatchMs;
 
     public DeliveryScheduler(
-            IndexedLog log,
+            IndexedJournal log,
             EpochClock clock,
-            DestinationPolicies policies,
+            DestinationPolicyResolver policies,
             DequeueHandlers ends,
             QueuedMessageReader message) {
         this.policies = policies;
@@ -87,7 +87,7 @@ public final class DeliveryScheduler {
         this.redelivery = ends.returns();
         this.statistics = ends.traffic();
         this.message = message;
-        this.turn = new DispatchTurn(message::read);
+        this.turn = new QueueDispatchTurn(message::read);
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -193,14 +193,14 @@ public final class DeliveryScheduler {
                 queue.setScheduled(false);
                 endTurn(queue);
                 continue;
-            } else if (ObservedQueue.isBlocked(queue)) {
+            } else if (QueueObserverView.isBlocked(queue)) {
                 scheduled.add(queue);
                 continue;
             }
             expiry.begin(nowMs);
             statistics.trace().begin(queue, nowMs);
             int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
-            DispatchResult result = queue.dispatch(turn.begin(durablePosition, nowMs, limit, sharers, expiry));
+            DispatchStopReason result = queue.dispatch(turn.begin(durablePosition, nowMs, limit, sharers, expiry));
             expiry.end(queue);
             switch (result) {
                 case DONE -> {

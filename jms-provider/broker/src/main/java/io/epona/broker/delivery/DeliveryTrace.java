@@ -1,6 +1,6 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.Tracking.Trace;
@@ -39,7 +39,7 @@ public final class DeliveryTrace {
 
     private final Journal journal;
     private final EpochClock clock;
-    private final DestinationPolicies policies;
+    private final DestinationPolicyResolver policies;
     private final long limit;
     private long[] numbers = new long[0];
     private int[] counts = new int[0];
@@ -69,11 +69,11 @@ public final class DeliveryTrace {
     private long position;
 
     /** Uses a 64th of the heap, and at most 16 MiB. */
-    public DeliveryTrace(Journal journal, EpochClock clock, DestinationPolicies policies) {
+    public DeliveryTrace(Journal journal, EpochClock clock, DestinationPolicyResolver policies) {
         this(journal, clock, policies, Math.min(MAX_LENGTH, Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
     }
 
-    DeliveryTrace(Journal journal, EpochClock clock, DestinationPolicies policies, long limit) {
+    DeliveryTrace(Journal journal, EpochClock clock, DestinationPolicyResolver policies, long limit) {
         this.journal = journal;
         this.clock = clock;
         this.policies = policies;

@@ -2,9 +2,9 @@ package io.epona.broker.delivery;
 
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.Durability;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
@@ -18,11 +18,11 @@ public final class ExpiredMessageHandler implements QueueEntryVisitor {
 
     private final DeadLetterMover deadLetters;
     private final MessageRemover removal;
-    private final EffectWriter effects;
+    private final JournalEffectWriter effects;
     private final LongArrayList dropped = new LongArrayList();
     private long nowMs;
 
-    public ExpiredMessageHandler(DeadLetterMover deadLetters, MessageRemover removal, EffectWriter effects) {
+    public ExpiredMessageHandler(DeadLetterMover deadLetters, MessageRemover removal, JournalEffectWriter effects) {
         this.deadLetters = deadLetters;
         this.removal = removal;
         this.effects = effects;
@@ -42,7 +42,7 @@ public final class ExpiredMessageHandler implements QueueEntryVisitor {
                 // The message has gone to the expiry queue.
             }
             case TO_BE_DROPPED -> removal.remove(queue, chunk, index, dropped);
-            case TO_BE_KEPT -> QueueEntryScheduler.keepExpired(queue, chunk, index, nowMs + RETRY_MS);
+            case TO_BE_KEPT -> QueueEntryDeadlines.keepExpired(queue, chunk, index, nowMs + RETRY_MS);
             default -> throw new IllegalStateException("queue=" + queue.name());
         }
     }

@@ -1,9 +1,9 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.runtime.BrokerEventLoop;
 import org.agrona.concurrent.EpochClock;
 
@@ -23,7 +23,7 @@ public final class MessageDeadlineTimer {
 
     private static final long NO_TIMER = Long.MAX_VALUE;
 
-    private final ChunkDeadlineHeap deadlines;
+    private final QueueChunkDeadlineHeap deadlines;
     private final ExpiredMessageHandler expiry;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -31,7 +31,7 @@ public final class MessageDeadlineTimer {
     private long timerMs = NO_TIMER;
 
     public MessageDeadlineTimer(
-            ChunkDeadlineHeap deadlines, ExpiredMessageHandler expiry, BrokerEventLoop loop, EpochClock clock) {
+            QueueChunkDeadlineHeap deadlines, ExpiredMessageHandler expiry, BrokerEventLoop loop, EpochClock clock) {
         this.deadlines = deadlines;
         this.expiry = expiry;
         this.loop = loop;
@@ -40,7 +40,7 @@ public final class MessageDeadlineTimer {
 
     /** Processes a bounded number of due chunks. */
     public void release() {
-        if (deadlines.nextMs() == ChunkDeadlineHeap.NEVER) {
+        if (deadlines.nextMs() == QueueChunkDeadlineHeap.NEVER) {
             return;
         }
         long nowMs = clock.time();
@@ -48,10 +48,10 @@ public final class MessageDeadlineTimer {
         for (int left = RUN_LIMIT; chunk != null; left--) {
             MessageQueue queue = MessageQueue.of(chunk);
             if (!queue.awaitedHolders().isEmpty()) {
-                QueueEntryScheduler.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
+                QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else {
                 expiry.begin(nowMs);
-                QueueEntryScheduler.onDeadline(queue, chunk, nowMs, expiry);
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, expiry);
                 expiry.end(queue);
             }
             chunk = left > 1 ? deadlines.pollDue(nowMs) : null;
@@ -61,7 +61,7 @@ public final class MessageDeadlineTimer {
     /** Called at the end of a duty cycle. Ensures that another one starts when the next message is due. */
     public void arm() {
         long nextMs = deadlines.nextMs();
-        if (nextMs == ChunkDeadlineHeap.NEVER) {
+        if (nextMs == QueueChunkDeadlineHeap.NEVER) {
             return;
         }
         long nowMs = clock.time();

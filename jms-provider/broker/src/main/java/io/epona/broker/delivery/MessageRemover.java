@@ -3,16 +3,16 @@ package io.epona.broker.delivery;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.LogReferences;
+import io.epona.broker.store.JournalReferenceCounts;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Removes messages from queues, releases their storage, and journals the removals. */
 public final class MessageRemover {
-    private final EffectWriter effects;
-    private final LogReferences references;
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
     private final InMemoryMessageStore memory;
     private long removedCount;
 

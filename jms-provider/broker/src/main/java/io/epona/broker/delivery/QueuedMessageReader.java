@@ -3,16 +3,16 @@ package io.epona.broker.delivery;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.store.BrokerMessageEncoder;
-import io.epona.broker.store.DamageReports;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.BrokerGeneratedMessageEncoder;
+import io.epona.broker.store.PendingCorruptionReports;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.MessageRecord;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
-import io.epona.journal.RecordView;
-import io.epona.journal.segment.RecordFormat;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.protocol.MessageChecksum;
 import java.util.Arrays;
 import java.util.Map;
@@ -30,9 +30,9 @@ public final class QueuedMessageReader {
 
     private final Journal journal;
     private final InMemoryMessageStore memory;
-    private final DamageReports damage;
-    private final RecordView record = new RecordView();
-    private final MessageRecord stored = new MessageRecord();
+    private final PendingCorruptionReports damage;
+    private final JournalRecordView record = new JournalRecordView();
+    private final JournalMessageRecord stored = new JournalMessageRecord();
     private final NioBuffer content = new NioBuffer();
     private long position;
     private DirectBuffer buffer;
@@ -96,9 +96,9 @@ public final class QueuedMessageReader {
      * Well-formed, so that its headers can be read, but with a wrong checksum, so that no copy passes as the original.
      */
     private static StoredMessage placeholder(QueueName queue) {
-        StoredMessage empty = new BrokerMessageEncoder()
+        StoredMessage empty = new BrokerGeneratedMessageEncoder()
                 .encode(
-                        new BrokerMessageEncoder.MessageContent(
+                        new BrokerGeneratedMessageEncoder.MessageContent(
                                 !queue.isTopic(), queue.destination(), "", Map.of(), ""),
                         0);
         return new StoredMessage(empty.buffer(), empty.offset(), empty.length(), empty.checksumToKeep() == 1 ? 2 : 1);
@@ -126,7 +126,7 @@ public final class QueuedMessageReader {
 
     /** Quarantines the bytes of a corrupt message of a large transaction, which no queue will refer to. */
     public void quarantinePending(QueueEntryChunk chunk, int index) {
-        damage.report(new DamageReports.Orphan(chunk.position(index), salvage(chunk, index)));
+        damage.report(new PendingCorruptionReports.Orphan(chunk.position(index), salvage(chunk, index)));
     }
 
     /** Returns a message's bytes without verification, or its whole record if the message cannot be located in it. */
@@ -137,9 +137,9 @@ public final class QueuedMessageReader {
         // The message is the last part of the record body, after its length field.
         int messageLength = chunk.length(index);
         content.wrap(
-                Arrays.copyOf(journal.readUnchecked(position, RecordFormat.HEADER_LENGTH), RecordFormat.HEADER_LENGTH));
-        long start = (long) RecordFormat.HEADER_LENGTH + RecordFormat.bodyLength(content, 0) - messageLength;
-        if (start > RecordFormat.HEADER_LENGTH && start < MAX_RECORD_OVERHEAD) {
+                Arrays.copyOf(journal.readUnchecked(position, JournalRecordFormat.HEADER_LENGTH), JournalRecordFormat.HEADER_LENGTH));
+        long start = (long) JournalRecordFormat.HEADER_LENGTH + JournalRecordFormat.bodyLength(content, 0) - messageLength;
+        if (start > JournalRecordFormat.HEADER_LENGTH && start < MAX_RECORD_OVERHEAD) {
             byte[] bytes = journal.readUnchecked(position, (int) start + messageLength);
             content.wrap(bytes);
             if (bytes.length == start + messageLength && content.getInt((int) start - Integer.BYTES) == messageLength) {

@@ -6,8 +6,8 @@ import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.settings.DeliveryPolicy;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.RequeueEffects;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.RequeueRecordEncoder;
 import io.epona.broker.store.RequeuedMessages;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.SplittableRandom;
@@ -24,7 +24,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private final DeadLetterMover deadLetters;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
-    private final RequeueEffects writer;
+    private final RequeueRecordEncoder writer;
     private final EpochClock clock;
     private final RequeuedMessages returned = new RequeuedMessages();
     private final LongArrayList dropped = new LongArrayList();
@@ -39,12 +39,12 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             DeadLetterMover deadLetters,
             ExpiredMessageHandler expiry,
             MessageRemover removal,
-            EffectWriter effects,
+            JournalEffectWriter effects,
             EpochClock clock) {
         this.deadLetters = deadLetters;
         this.expiry = expiry;
         this.removal = removal;
-        this.writer = new RequeueEffects(effects);
+        this.writer = new RequeueRecordEncoder(effects);
         this.clock = clock;
     }
 
@@ -69,7 +69,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     /** Requeues the messages of one queue that a transaction had consumed and locked. */
-    public void requeue(MessageQueue from, LockedMessages messages) {
+    public void requeue(MessageQueue from, XaLockedMessages messages) {
         begin(from, RequeueReason.DELIVERED);
         messages.forEach(this);
         finish();

@@ -1,13 +1,13 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.index.IndexPrefilter;
+import io.epona.broker.index.SelectorIndexPrefilter;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryFilter;
-import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.selector.MessageSelector;
 
 /** Filters queue entries with a JMS message selector. */
-record SelectorFilter(MessageSelector selector, IndexPrefilter sieve, QueuedMessageReader message)
+record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter sieve, QueuedMessageReader message)
         implements QueueEntryFilter {
     /** A long selector costs as much as many short ones. */
     private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
@@ -18,7 +18,7 @@ record SelectorFilter(MessageSelector selector, IndexPrefilter sieve, QueuedMess
     }
 
     @Override
-    public boolean mayMatch(QueueEntryChunk chunk, int index, ScanBudget budget) {
+    public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
         return sieve.mayMatch(chunk.position(index), chunk.length(index), budget);
     }
 

@@ -3,13 +3,13 @@ package io.epona.broker.destination;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryObserver;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;
@@ -37,7 +37,7 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     private final BacklogIndexRegistry registry;
     private final MessageQueue queue;
-    private final ObservedQueue entries;
+    private final QueueObserverView entries;
     private final boolean isKeyed;
     /** The only backlog; null in a wildcard subscription. */
     private final DestinationBacklog whole;
@@ -91,7 +91,7 @@ public final class BacklogIndex implements QueueEntryObserver {
      * @param rules null for a wildcard subscription, whose topics have their own
      * @param isKeyed whether any message may be replaced by a newer last value
      */
-    BacklogIndex(BacklogIndexRegistry registry, MessageQueue queue, BacklogRules rules, boolean isKeyed) {
+    BacklogIndex(BacklogIndexRegistry registry, MessageQueue queue, BacklogEvictionRules rules, boolean isKeyed) {
         // Carry over the state that cannot be rebuilt from the queue.
         BacklogIndex former = of(queue);
         this.arrivalsUs = former == null ? new Long2LongHashMap(NONE) : former.arrivalsUs;
@@ -105,7 +105,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         this.whole = rules == null
                 ? null
                 : new DestinationBacklog(this, new QueueName(name.destination(), name.isTopic(), "", ""), rules);
-        this.entries = new ObservedQueue(queue, this);
+        this.entries = new QueueObserverView(queue, this);
         unscannedCount = queue.messageCount();
         unscannedBytes = queue.byteCount();
         if (unscannedCount > 0) {
@@ -117,15 +117,15 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     /** The index of a queue, null if it has none. */
     static BacklogIndex of(MessageQueue queue) {
-        return (BacklogIndex) ObservedQueue.observerOf(queue);
+        return (BacklogIndex) QueueObserverView.observerOf(queue);
     }
 
     /** Counts the index against the heap budget, including keys that unscanned messages may add. */
     void count(HeapBudget.Tally tally) {
         long rowCount = queue.messageCount() + byNumber.size() + arrivalsUs.size();
-        tally.add(HeapSizes.DESTINATION
+        tally.add(ObjectSizeEstimates.DESTINATION
                 + ROW_BYTES * rowCount
-                + (isKeyed ? HeapSizes.LAST_VALUE_KEY * unscannedCount : 0));
+                + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount : 0));
         (whole == null ? byTopic.values() : List.of(whole)).forEach(backlog -> tally.add(backlog.heapBytes()));
     }
 
@@ -133,7 +133,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         return queue;
     }
 
-    public ObservedQueue entries() {
+    public QueueObserverView entries() {
         return entries;
     }
 

@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Protocol;
@@ -15,13 +15,13 @@ import java.util.function.BiFunction;
  * queues have no overhead. Event loop only.
  */
 public final class BacklogIndexRegistry {
-    private final DestinationPolicies policies;
+    private final DestinationPolicyResolver policies;
     private final Queue<BacklogIndex> toCatchUp = new ArrayDeque<>();
     private final Queue<DestinationBacklog> toTrim = new ArrayDeque<>();
     /** Null during recovery and on a follower, where messages are removed only by replaying the journal. */
     private BacklogIndex.BacklogMessageSource source;
 
-    BacklogIndexRegistry(DestinationPolicies policies) {
+    BacklogIndexRegistry(DestinationPolicyResolver policies) {
         this.policies = policies;
     }
 
@@ -44,8 +44,8 @@ public final class BacklogIndexRegistry {
         return source;
     }
 
-    BacklogRules rules(String name, boolean isTopic) {
-        return new BacklogRules(
+    BacklogEvictionRules rules(String name, boolean isTopic) {
+        return new BacklogEvictionRules(
                 policies.limits(name, isTopic),
                 policies.properties(name, isTopic).lastValueKey());
     }
@@ -57,7 +57,7 @@ public final class BacklogIndexRegistry {
         }
         BacklogIndex index = BacklogIndex.of(queue);
         DestinationBacklog backlog = index == null ? null : index.backlog(changed.destination());
-        BacklogRules applied = backlog == null ? BacklogRules.NONE : backlog.rules();
+        BacklogEvictionRules applied = backlog == null ? BacklogEvictionRules.NONE : backlog.rules();
         if (!applied.equals(rules(changed.destination(), changed.isTopic()))) {
             index(queue);
         }
@@ -69,7 +69,7 @@ public final class BacklogIndexRegistry {
         if (source == null || name.destination().startsWith(Protocol.TEMPORARY_PREFIX)) {
             return;
         }
-        BacklogRules rules = null;
+        BacklogEvictionRules rules = null;
         boolean isKeyed;
         boolean isNeeded;
         if (name.isTopic() && NamePattern.isPattern(name.destination())) {
@@ -87,7 +87,7 @@ public final class BacklogIndexRegistry {
         if (isNeeded || former != null && former.hasReplaced()) {
             new BacklogIndex(this, queue, rules, isKeyed);
         } else {
-            ObservedQueue.release(queue);
+            QueueObserverView.release(queue);
         }
     }
 

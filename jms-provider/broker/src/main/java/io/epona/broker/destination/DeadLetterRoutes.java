@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationSettings;
@@ -22,10 +22,10 @@ public final class DeadLetterRoutes {
     private static final List<String> LIMIT_KEYS =
             List.of("atLimit", "deadLetterQueue", "maxMessages", "maxBytes", "maxAgeMs");
 
-    private final DestinationPolicies policies;
+    private final DestinationPolicyResolver policies;
     private final DestinationSettings settings;
 
-    public DeadLetterRoutes(DestinationPolicies policies) {
+    public DeadLetterRoutes(DestinationPolicyResolver policies) {
         this.policies = policies;
         this.settings = policies.settings();
     }
@@ -81,10 +81,10 @@ public final class DeadLetterRoutes {
     }
 
     /** Rejects a name that no dead-letter or expiry queue can have. */
-    public static void checkName(String name) throws RejectedException {
+    public static void checkName(String name) throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (name.startsWith(Protocol.TEMPORARY_PREFIX)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "dead-letter or expiry queue must not be temporary: name=" + name);
         }
     }
@@ -93,7 +93,7 @@ public final class DeadLetterRoutes {
         try {
             checkName(name);
             return true;
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             return false;
         }
     }

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 
 /** Authorizes the use of destinations on behalf of a client or the broker. Event loop only. */
 public interface DestinationAuthorizer {
@@ -18,8 +18,8 @@ public interface DestinationAuthorizer {
     };
 
     /** Rejects the request unless sending to this destination is permitted. */
-    void checkSend(String name, boolean isQueue) throws RejectedException;
+    void checkSend(String name, boolean isQueue) throws RequestRejectedException;
 
     /** Rejects the request unless auto-creating this destination is permitted. */
-    void checkCreation(String name, boolean isQueue) throws RejectedException;
+    void checkCreation(String name, boolean isQueue) throws RequestRejectedException;
 }

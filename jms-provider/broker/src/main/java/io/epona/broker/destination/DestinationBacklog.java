@@ -1,9 +1,9 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.ObservedQueue;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.settings.DestinationLimits;
 import java.util.concurrent.TimeUnit;
 
@@ -20,14 +20,14 @@ public final class DestinationBacklog {
 
     private final BacklogIndex owner;
     private final QueueName destination;
-    private final BacklogRules rules;
+    private final BacklogEvictionRules rules;
     /** Null without a last-value key. */
     private final LastValueTable lastValues;
     /**
      * Contains each {@linkplain #isCandidate candidate} for the oldest message at least once. Stale entries are dropped
      * lazily. Null unless the limits need it.
      */
-    private ArrivalHeap candidates;
+    private OldestMessageHeap candidates;
 
     private long messageCount;
     private long byteCount;
@@ -37,12 +37,12 @@ public final class DestinationBacklog {
     private boolean isStalled;
     private long deferredSinceMs = NOT_DEFERRED;
 
-    DestinationBacklog(BacklogIndex owner, QueueName destination, BacklogRules rules) {
+    DestinationBacklog(BacklogIndex owner, QueueName destination, BacklogEvictionRules rules) {
         this.owner = owner;
         this.destination = destination;
         this.rules = rules;
         this.lastValues = rules.isKeyed() ? new LastValueTable(rules.lastValueKey()) : null;
-        this.candidates = rules.isOrdered() ? new ArrivalHeap() : null;
+        this.candidates = rules.isOrdered() ? new OldestMessageHeap() : null;
     }
 
     public BacklogIndex owner() {
@@ -58,7 +58,7 @@ public final class DestinationBacklog {
         return rules.limits();
     }
 
-    BacklogRules rules() {
+    BacklogEvictionRules rules() {
         return rules;
     }
 
@@ -114,8 +114,8 @@ public final class DestinationBacklog {
         return false;
     }
 
-    private boolean findFirst(ArrivalHeap heap) {
-        ObservedQueue entries = owner.entries();
+    private boolean findFirst(OldestMessageHeap heap) {
+        QueueObserverView entries = owner.entries();
         return heap.firstArrivalUs() == owner.arrivalUs(heap.firstNumber())
                 && entries.find(heap.firstNumber())
                 && isCandidate(entries.chunk(), entries.index());
@@ -140,8 +140,8 @@ public final class DestinationBacklog {
         if (candidates.size() <= 2 * messageCount + SPARE_ENTRIES) {
             return;
         }
-        ArrivalHeap former = candidates;
-        candidates = new ArrivalHeap();
+        OldestMessageHeap former = candidates;
+        candidates = new OldestMessageHeap();
         for (long lastNumber = 0; former.size() > 0; former.removeFirst()) {
             if (former.firstNumber() != lastNumber && findFirst(former)) {
                 lastNumber = former.firstNumber();
@@ -185,7 +185,7 @@ public final class DestinationBacklog {
 
     /** The backlog's charge against the heap budget, excluding its messages. */
     long heapBytes() {
-        return HeapSizes.DESTINATION / 2
-                + (lastValues == null ? 0 : (long) HeapSizes.LAST_VALUE_KEY * lastValues.keyCount());
+        return ObjectSizeEstimates.DESTINATION / 2
+                + (lastValues == null ? 0 : (long) ObjectSizeEstimates.LAST_VALUE_KEY * lastValues.keyCount());
     }
 }

@@ -4,7 +4,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueHeapEstimator;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.runtime.HeapBudget.Tally;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 
 /** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */
 public final class DestinationHeapEstimator {
@@ -16,16 +16,16 @@ public final class DestinationHeapEstimator {
     /** Temporary destinations and non-durable subscriptions are charged as client state; their backlogs are not. */
     public static void count(DestinationRegistry destinations, Tally tally) {
         for (MessageQueue queue : destinations.queues()) {
-            tally.add(HeapSizes.ofDestination(queue.name()));
+            tally.add(ObjectSizeEstimates.ofDestination(queue.name()));
             countBacklog(queue, tally);
         }
         for (Topic topic : destinations.topics()) {
-            tally.add(HeapSizes.ofDestination(topic.name())
+            tally.add(ObjectSizeEstimates.ofDestination(topic.name())
                     + (long) MEMBERSHIP * topic.subscriptions().size());
             countSubscriptions(topic, tally);
         }
         destinations.temporaries().forEach(temporary -> {
-            tally.addClient(HeapSizes.ofDestination(temporary.name()));
+            tally.addClient(ObjectSizeEstimates.ofDestination(temporary.name()));
             if (temporary.isQueue()) {
                 countBacklog(temporary.queue(), tally);
             } else {
@@ -38,9 +38,9 @@ public final class DestinationHeapEstimator {
         for (MessageQueue subscription : topic.ownSubscriptions()) {
             QueueName name = subscription.fullName();
             SubscriptionFilter admission = topic.admissions().getOrDefault(subscription, SubscriptionFilter.ALL);
-            long bytes = HeapSizes.ofDestination(name.subscription())
-                    + HeapSizes.ofName(name.clientId())
-                    + HeapSizes.ofSelector(SelectorTextParser.text(admission.selector()));
+            long bytes = ObjectSizeEstimates.ofDestination(name.subscription())
+                    + ObjectSizeEstimates.ofName(name.clientId())
+                    + ObjectSizeEstimates.ofSelector(SelectorTextParser.text(admission.selector()));
             if (subscription.isDurable()) {
                 tally.add(bytes);
             } else {

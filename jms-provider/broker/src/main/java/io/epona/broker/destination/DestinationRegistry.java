@@ -1,12 +1,12 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournaledState;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -23,18 +23,18 @@ import java.util.function.Consumer;
 public final class DestinationRegistry {
     private static final int NO_NUMBER = 0;
 
-    private final EffectWriter effects;
+    private final JournalEffectWriter effects;
     private final Consumer<MessageQueue> onWork;
-    private final ChunkDeadlineHeap deadlines;
-    private final DestinationPolicies policies;
-    private final SendTargetRegistry targets;
+    private final QueueChunkDeadlineHeap deadlines;
+    private final DestinationPolicyResolver policies;
+    private final SendDestinationRegistry targets;
     private final boolean isAutoCreated;
     private final Map<String, MessageQueue> queues = new HashMap<>();
     private final TopicRegistry topics = new TopicRegistry();
     private final Map<SubscriptionKey, DurableSubscription> subscriptions = new HashMap<>();
     private final Int2ObjectHashMap<MessageQueue> queuesByNumber = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<Topic> topicsByNumber = new Int2ObjectHashMap<>();
-    private final DestinationRecords records;
+    private final DestinationRecordWriter records;
     private final TemporaryDestinations temporaries =
             new TemporaryDestinations(name -> newVolatileQueue(QueueName.ofQueue(name)));
 
@@ -42,11 +42,11 @@ public final class DestinationRegistry {
 
     /** @param isAutoCreated whether a missing queue or topic is created on first use */
     public DestinationRegistry(
-            EffectWriter effects,
+            JournalEffectWriter effects,
             Consumer<MessageQueue> onWork,
-            ChunkDeadlineHeap deadlines,
-            DestinationPolicies policies,
-            SendTargetRegistry targets,
+            QueueChunkDeadlineHeap deadlines,
+            DestinationPolicyResolver policies,
+            SendDestinationRegistry targets,
             boolean isAutoCreated) {
         this.effects = effects;
         this.isAutoCreated = isAutoCreated;
@@ -54,7 +54,7 @@ public final class DestinationRegistry {
         this.deadlines = deadlines;
         this.policies = policies;
         this.targets = targets;
-        this.records = new DestinationRecords(policies, queues, queuesByNumber, topics, subscriptions);
+        this.records = new DestinationRecordWriter(policies, queues, queuesByNumber, topics, subscriptions);
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
@@ -68,7 +68,7 @@ public final class DestinationRegistry {
         return records;
     }
 
-    public SendTargetRegistry targets() {
+    public SendDestinationRegistry targets() {
         return targets;
     }
 
@@ -76,7 +76,7 @@ public final class DestinationRegistry {
         return temporaries;
     }
 
-    public MessageQueue queue(String name, DestinationAuthorizer requester) throws RejectedException {
+    public MessageQueue queue(String name, DestinationAuthorizer requester) throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, true).queue();
         }
@@ -86,7 +86,7 @@ public final class DestinationRegistry {
         return createQueue(name);
     }
 
-    public Topic topic(String name, DestinationAuthorizer requester) throws RejectedException {
+    public Topic topic(String name, DestinationAuthorizer requester) throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, false).topic();
         }
@@ -103,7 +103,7 @@ public final class DestinationRegistry {
     }
 
     /** Returns the topic, creating it if necessary even if auto-creation is disabled. */
-    public Topic createTopic(String name) throws RejectedException {
+    public Topic createTopic(String name) throws RequestRejectedException {
         Topic topic = topics.get(name);
         if (topic == null) {
             DestinationNameValidator.check(name);
@@ -114,13 +114,13 @@ public final class DestinationRegistry {
     }
 
     /** Returns the dead-letter queue, creating it if necessary even if auto-creation is disabled. */
-    public MessageQueue deadLetterQueue(String name) throws RejectedException {
+    public MessageQueue deadLetterQueue(String name) throws RequestRejectedException {
         DeadLetterRoutes.checkName(name);
         return createQueue(name);
     }
 
     /** Returns the queue, creating it if necessary even if auto-creation is disabled. */
-    public MessageQueue createQueue(String name) throws RejectedException {
+    public MessageQueue createQueue(String name) throws RequestRejectedException {
         MessageQueue queue = queues.get(name);
         if (queue == null) {
             DestinationNameValidator.check(name);
@@ -130,11 +130,11 @@ public final class DestinationRegistry {
         return queue;
     }
 
-    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer requester) throws RejectedException {
+    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer requester) throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (!isAutoCreated) {
             String kind = isQueue ? "queue" : "topic";
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "no such " + kind + ", and auto-creation is disabled: " + kind + "=" + name
                             + " setting=destinations.autoCreate");
@@ -142,14 +142,14 @@ public final class DestinationRegistry {
         requester.checkCreation(name, isQueue);
     }
 
-    public SendTarget target(String name, boolean isQueue, DestinationAuthorizer requester) throws RejectedException {
+    public SendDestination target(String name, boolean isQueue, DestinationAuthorizer requester) throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, isQueue).target();
         }
-        SendTarget target = targets.find(name, isQueue);
+        SendDestination target = targets.find(name, isQueue);
         if (target == null) {
             if (!isQueue && NamePattern.isPattern(name)) {
-                throw new RejectedException(
+                throw new RequestRejectedException(
                         ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + name);
             }
             target = isQueue ? targets.of(queue(name, requester)) : targets.of(topic(name, requester));
@@ -176,7 +176,7 @@ public final class DestinationRegistry {
     }
 
     public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition terms)
-            throws RejectedException {
+            throws RequestRejectedException {
         DestinationNameValidator.check(key.name());
         topics.checkRoom(terms.topic());
         DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, terms, 0);

@@ -19,8 +19,8 @@ public final class DestinationSendGate {
 
     private static final long NEAR_BYTES = 4 * 1024 * 1024;
 
-    private final SendTargetRegistry targets;
-    private final SendTarget target;
+    private final SendDestinationRegistry targets;
+    private final SendDestination target;
     private final DestinationLimits limits;
     private final DestinationProperties properties;
     private final Queue<Runnable> waiting = new ArrayDeque<>(1);
@@ -30,7 +30,7 @@ public final class DestinationSendGate {
     private boolean isRetired;
 
     DestinationSendGate(
-            SendTargetRegistry targets, SendTarget target, DestinationLimits limits, DestinationProperties properties) {
+            SendDestinationRegistry targets, SendDestination target, DestinationLimits limits, DestinationProperties properties) {
         this.targets = targets;
         this.target = target;
         this.limits = limits;
@@ -42,8 +42,8 @@ public final class DestinationSendGate {
      *
      * @param isConsumed whether the transaction also consumes from a queue. It then frees room there and need not wait
      */
-    public static DestinationSendGate firstClosed(Iterable<SendTarget> targets, Predicate<MessageQueue> isConsumed) {
-        for (SendTarget target : targets) {
+    public static DestinationSendGate firstClosed(Iterable<SendDestination> targets, Predicate<MessageQueue> isConsumed) {
+        for (SendDestination target : targets) {
             DestinationSendGate intake = target.sendGate();
             if (intake != null
                     && !intake.isOpen()

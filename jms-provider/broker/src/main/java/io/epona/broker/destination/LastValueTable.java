@@ -1,8 +1,8 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.ObservedQueue;
-import io.epona.broker.selector.PropertyReader;
+import io.epona.broker.queue.QueueObserverView;
+import io.epona.broker.selector.MessagePropertyReader;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,13 +20,13 @@ final class LastValueTable {
 
     private static final int MAX_KEY_LENGTH = 64;
 
-    private final PropertyReader property;
+    private final MessagePropertyReader property;
     private final Map<String, Newest> byKey = new HashMap<>();
 
     private record Newest(long arrivalUs, long number) {}
 
     LastValueTable(String propertyName) {
-        property = new PropertyReader(propertyName);
+        property = new MessagePropertyReader(propertyName);
     }
 
     /** Records a message. Returns the number of the replaced message, which may be this one, or {@link #NONE}. */
@@ -37,7 +37,7 @@ final class LastValueTable {
         }
         key = bounded(key);
         Newest former = byKey.get(key);
-        if (former != null && ArrivalHeap.isBefore(arrivalUs, number, former.arrivalUs(), former.number())) {
+        if (former != null && OldestMessageHeap.isBefore(arrivalUs, number, former.arrivalUs(), former.number())) {
             return number;
         }
         byKey.put(key, new Newest(arrivalUs, number));
@@ -45,7 +45,7 @@ final class LastValueTable {
     }
 
     /** Drops the keys whose messages have been removed, if they are the majority. */
-    void shrink(ObservedQueue entries, long messageCount) {
+    void shrink(QueueObserverView entries, long messageCount) {
         if (byKey.size() > 2 * messageCount + SPARE_KEYS) {
             byKey.values().removeIf(newest -> !entries.find(newest.number()));
         }

@@ -8,21 +8,21 @@ public final class OwnedTemporaryDestination {
     private final String name;
     private final MessageQueue queue;
     private final Topic topic;
-    private final SendTarget target;
-    private SenderIdentity owner;
+    private final SendDestination target;
+    private SendingConnectionIdentity owner;
 
     OwnedTemporaryDestination(MessageQueue queue) {
         this.name = queue.name();
         this.queue = queue;
         this.topic = null;
-        this.target = SendTarget.of(queue);
+        this.target = SendDestination.of(queue);
     }
 
     OwnedTemporaryDestination(Topic topic) {
         this.name = topic.name();
         this.queue = null;
         this.topic = topic;
-        this.target = SendTarget.of(topic);
+        this.target = SendDestination.of(topic);
     }
 
     String name() {
@@ -43,7 +43,7 @@ public final class OwnedTemporaryDestination {
         return topic;
     }
 
-    public SendTarget target() {
+    public SendDestination target() {
         return target;
     }
 
@@ -52,11 +52,11 @@ public final class OwnedTemporaryDestination {
     }
 
     /** The connection that created it; null until that connection has resumed after a restart. */
-    SenderIdentity owner() {
+    SendingConnectionIdentity owner() {
         return owner;
     }
 
-    void setOwner(SenderIdentity newOwner) {
+    void setOwner(SendingConnectionIdentity newOwner) {
         owner = newOwner;
     }
 

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.selector.SelectorSyntaxException;
 import io.epona.protocol.ErrorCode;
@@ -12,21 +12,21 @@ public final class SelectorTextParser {
     private SelectorTextParser() {}
 
     /** @return null for an empty text, which selects all messages */
-    public static MessageSelector parse(String text) throws RejectedException {
+    public static MessageSelector parse(String text) throws RequestRejectedException {
         if (text.isEmpty()) {
             return null;
         }
         // Malformed UTF-8 in the frame has grown during decoding.
         int length = text.getBytes(StandardCharsets.UTF_8).length;
         if (length > Protocol.MAX_SELECTOR_LENGTH) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_SELECTOR,
                     "selector too long: length=" + length + " limit=" + Protocol.MAX_SELECTOR_LENGTH);
         }
         try {
             return MessageSelector.parse(text);
         } catch (SelectorSyntaxException e) {
-            throw new RejectedException(ErrorCode.INVALID_SELECTOR, e.getMessage());
+            throw new RequestRejectedException(ErrorCode.INVALID_SELECTOR, e.getMessage());
         }
     }
 
@@ -38,7 +38,7 @@ public final class SelectorTextParser {
     public static MessageSelector restore(String text) {
         try {
             return parse(text);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             throw new IllegalStateException("journal was written by a newer version: selector=" + text, e);
         }
     }

@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.selector.MessageSelector;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import java.util.function.Predicate;
 
 /**
@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * @param selector null for all messages
  * @param isLocal matches the senders that {@code noLocal} excludes; null if there are none
  */
-public record SubscriptionFilter(MessageSelector selector, Predicate<SenderIdentity> isLocal) {
+public record SubscriptionFilter(MessageSelector selector, Predicate<SendingConnectionIdentity> isLocal) {
     static final SubscriptionFilter ALL = new SubscriptionFilter(null, null);
 
     /** Admits nothing for now: the subscription is catching up and reads the messages from the journal. */
@@ -21,7 +21,7 @@ public record SubscriptionFilter(MessageSelector selector, Predicate<SenderIdent
     }
 
     /** @param sender null if the broker itself sends the message */
-    boolean admits(StoredMessage message, SenderIdentity sender) {
+    boolean admits(StoredMessage message, SendingConnectionIdentity sender) {
         if (this == LATER || isLocal != null && sender != null && isLocal.test(sender)) {
             return false;
         }

@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.util.ArrayList;
@@ -75,36 +75,36 @@ public final class TemporaryDestinations {
     }
 
     /** Resolves the destination of a send, creating it while its owner may still reconnect. */
-    public OwnedTemporaryDestination require(String name, boolean isQueue) throws RejectedException {
+    public OwnedTemporaryDestination require(String name, boolean isQueue) throws RequestRejectedException {
         OwnedTemporaryDestination known = find(name, isQueue);
         if (known == null && isAwaitingOwners && orphans.size() < ORPHAN_LIMIT && !ended.contains(name)) {
             known = add(name, isQueue);
             orphans.add(known);
         }
         if (known == null) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "temporary destination does not exist: " + describe(name, isQueue));
         }
         return known;
     }
 
     /** Rejects any client but the owner of a temporary destination. Other destinations have no owner. */
-    public void checkOwner(SenderIdentity client, String name, boolean isQueue) throws RejectedException {
+    public void checkOwner(SendingConnectionIdentity client, String name, boolean isQueue) throws RequestRejectedException {
         if (isTemporary(name)) {
             OwnedTemporaryDestination known = find(name, isQueue);
             if (known == null || known.owner() != client) {
                 String problem = known == null ? "does not exist: " : "belongs to another connection: ";
-                throw new RejectedException(
+                throw new RequestRejectedException(
                         ErrorCode.INVALID_DESTINATION, "temporary destination " + problem + describe(name, isQueue));
             }
         }
     }
 
     /** Creates a temporary destination, or returns it to its reconnected owner. */
-    public OwnedTemporaryDestination create(SenderIdentity owner, String name, boolean isQueue)
-            throws RejectedException {
+    public OwnedTemporaryDestination create(SendingConnectionIdentity owner, String name, boolean isQueue)
+            throws RequestRejectedException {
         if (!isTemporary(name)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "name of a temporary destination must begin with " + Protocol.TEMPORARY_PREFIX + ": "
                             + describe(name, isQueue));
@@ -113,7 +113,7 @@ public final class TemporaryDestinations {
         if (known == null) {
             known = add(name, isQueue);
         } else if (known.owner() != null && known.owner() != owner) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "temporary destination belongs to another connection: " + describe(name, isQueue));
         }

@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,9 +44,9 @@ final class TopicRegistry {
     }
 
     /** Rejects a durable subscription that would exceed the limit, also for a topic that is created later. */
-    void checkRoom(Topic topic) throws RejectedException {
+    void checkRoom(Topic topic) throws RequestRejectedException {
         if (topic.isFull() || topic.isPattern() && arePatternsFull(topic)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
                     "topic has too many subscriptions: topic=" + topic.name() + " limit=" + Topic.MAX_SUBSCRIPTIONS);
         }

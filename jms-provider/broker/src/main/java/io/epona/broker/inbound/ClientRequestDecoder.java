@@ -3,7 +3,7 @@ package io.epona.broker.inbound;
 import io.epona.broker.queue.CpuCachePrefetcher;
 import io.epona.broker.queue.QueueConsumer;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerConsumer;
 import io.epona.broker.session.BrokerSession;
@@ -11,9 +11,9 @@ import io.epona.broker.session.BrowseRequest;
 import io.epona.broker.session.ConsumerRequestHandler;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
-import io.epona.broker.session.ServerSessionLoadHandler;
+import io.epona.broker.session.ServerSessionTransferHandler;
 import io.epona.broker.session.TemporaryDestinationHandler;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -51,8 +51,8 @@ public final class ClientRequestDecoder {
     private final ConsumerRequestHandler consumerRequests;
     private final QueueBrowseHandler browseHandler;
     private final TemporaryDestinationHandler temporaryRequests;
-    private final ServerSessionLoadHandler loadHandler;
-    private final List<RequestHandler> others;
+    private final ServerSessionTransferHandler loadHandler;
+    private final List<ClientRequestHandler> others;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SendDecoder send = new SendDecoder();
     private final AcknowledgeDecoder acknowledge = new AcknowledgeDecoder();
@@ -82,12 +82,12 @@ public final class ClientRequestDecoder {
             QueueBrowseHandler browseHandler,
             TemporaryDestinationHandler temporaryRequests,
             ResponseSender responses,
-            List<RequestHandler> others) {
+            List<ClientRequestHandler> others) {
         this.responses = responses;
         this.consumerRequests = consumerRequests;
         this.browseHandler = browseHandler;
         this.temporaryRequests = temporaryRequests;
-        this.loadHandler = new ServerSessionLoadHandler(responses);
+        this.loadHandler = new ServerSessionTransferHandler(responses);
         this.others = others;
     }
 
@@ -139,7 +139,7 @@ public final class ClientRequestDecoder {
                 // Receiving the heartbeat is all that matters.
             }
             default -> {
-                for (RequestHandler other : others) {
+                for (ClientRequestHandler other : others) {
                     if (other.handle(connection, header, buffer, offset)) {
                         return;
                     }
@@ -158,7 +158,7 @@ public final class ClientRequestDecoder {
                     (int) frame.session(),
                     nonZero(frame.producerId()),
                     sendTimeoutMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : sendTimeoutMs);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, frame.request(), e);
         }
     }
@@ -277,7 +277,7 @@ public final class ClientRequestDecoder {
                     subscription,
                     selector);
             consumerRequests.open(connection, open, held);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }
     }
@@ -356,7 +356,7 @@ public final class ClientRequestDecoder {
                 frame.selector());
         try {
             browseHandler.browse(connection, wanted);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }
     }
@@ -367,7 +367,7 @@ public final class ClientRequestDecoder {
         try {
             temporaryRequests.create(connection, frame.destination(), isQueue);
             responses.done(connection, request);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }
     }
@@ -378,7 +378,7 @@ public final class ClientRequestDecoder {
         try {
             temporaryRequests.delete(connection, frame.destination(), isQueue);
             responses.done(connection, request);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }
     }
@@ -388,7 +388,7 @@ public final class ClientRequestDecoder {
         try {
             consumerRequests.unsubscribe(connection, frame.subscription());
             responses.whenDurable(() -> responses.done(connection, request));
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }
     }

@@ -5,24 +5,24 @@ import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.RequestFailureGuard;
-import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.SlowConsumerEvent;
 import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.users.AuditLog;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.buffer.BufferBoundsException;
-import io.epona.journal.timing.FlightRecording;
+import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.transport.CachePrefetcher;
+import io.epona.protocol.transport.FrameCpuPrefetcher;
 import io.epona.protocol.wire.AuthenticateDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.HelloDecoder;
@@ -60,12 +60,12 @@ public final class ClientSocketHandler {
     }
 
     private final ConnectionAcceptor acceptor;
-    private final SessionDependencies service;
-    private final CoreSettings settings;
+    private final BrokerSessionDependencies service;
+    private final BrokerCoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
     private final BrokerFrameEncoder frames;
-    private final EffectWriter effects;
+    private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final ClientSocket peer;
@@ -107,7 +107,7 @@ public final class ClientSocketHandler {
     }
 
     /** Returns the CPU cache prefetcher for upcoming frames; null for none. */
-    public CachePrefetcher outlook() {
+    public FrameCpuPrefetcher outlook() {
         return state == State.OPEN ? acceptor.prefetcher() : null;
     }
 
@@ -228,7 +228,7 @@ public final class ClientSocketHandler {
                             settings.resumeGraceMs(),
                             access.hasPermissionRules()
                                     || destinations.targets().mayReject()));
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
         }
     }
@@ -249,7 +249,7 @@ public final class ClientSocketHandler {
             }
             hasSent = false;
             timer = loop.schedule(heartbeatMs, this::heartbeat);
-            if (FlightRecording.isOn()) {
+            if (FlightRecorderDetector.isOn()) {
                 SlowConsumerEvent.emitFor(connection, service.nowMs());
             }
         }
@@ -261,7 +261,7 @@ public final class ClientSocketHandler {
     }
 
     private void auditRejectedLogin(String reason) {
-        AuditLog.log("login refused", authenticator.claimedUser(), peer.remoteAddress(), "reason", reason);
+        SecurityAuditLog.log("login refused", authenticator.claimedUser(), peer.remoteAddress(), "reason", reason);
     }
 
     /** Sends the error to the client and closes its socket. */

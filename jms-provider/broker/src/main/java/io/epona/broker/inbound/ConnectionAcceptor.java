@@ -1,11 +1,11 @@
 package io.epona.broker.inbound;
 
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.session.ConnectionRegistry;
-import io.epona.broker.session.SessionDependencies;
+import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.transport.CachePrefetcher;
+import io.epona.protocol.transport.FrameCpuPrefetcher;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -15,22 +15,22 @@ import java.util.Set;
  * loop only.
  */
 public final class ConnectionAcceptor {
-    private final SessionDependencies service;
+    private final BrokerSessionDependencies service;
     private final ConnectionRegistry connections;
     private final ClientRequestDecoder requests;
     private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
-    private final SendTargetPrefetcher nextSends;
+    private final DestinationCpuPrefetcher nextSends;
     private final long runId = new SecureRandom().nextLong();
 
     public ConnectionAcceptor(
-            SessionDependencies service, ConnectionRegistry connections, ClientRequestDecoder requests) {
+            BrokerSessionDependencies service, ConnectionRegistry connections, ClientRequestDecoder requests) {
         this.service = service;
         this.connections = connections;
         this.requests = requests;
-        this.nextSends = new SendTargetPrefetcher(service.state().destinations().targets());
+        this.nextSends = new DestinationCpuPrefetcher(service.state().destinations().targets());
     }
 
-    SessionDependencies service() {
+    BrokerSessionDependencies service() {
         return service;
     }
 
@@ -45,7 +45,7 @@ public final class ConnectionAcceptor {
     /**
      * Returns the CPU cache prefetcher for incoming frames; null while there are too few destinations for it to help.
      */
-    CachePrefetcher prefetcher() {
+    FrameCpuPrefetcher prefetcher() {
         return nextSends.isUseful() ? nextSends : null;
     }
 
@@ -56,12 +56,12 @@ public final class ConnectionAcceptor {
 
     /** Accepts a socket and returns the handler for its frames. */
     public ClientSocketHandler accept(ClientSocket peer) {
-        if (halfOpen.size() >= CoreSettings.MAX_HALF_OPEN) {
+        if (halfOpen.size() >= BrokerCoreSettings.MAX_HALF_OPEN) {
             halfOpen.iterator()
                     .next()
                     .fail(
                             ErrorCode.TOO_MANY_CONNECTIONS,
-                            "too many connections without a Hello: limit=" + CoreSettings.MAX_HALF_OPEN);
+                            "too many connections without a Hello: limit=" + BrokerCoreSettings.MAX_HALF_OPEN);
         }
         ClientSocketHandler handler = new ClientSocketHandler(this, peer);
         halfOpen.add(handler);

@@ -23,7 +23,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Decodes the XA requests of clients and passes them to {@link XaRequestExecutor}. */
-public final class XaRequestDecoder implements RequestHandler {
+public final class XaRequestDecoder implements ClientRequestHandler {
     private final XaRequestExecutor requests;
     private final StartBranchDecoder start = new StartBranchDecoder();
     private final EndBranchDecoder end = new EndBranchDecoder();

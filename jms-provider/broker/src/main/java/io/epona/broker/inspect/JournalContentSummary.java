@@ -23,7 +23,7 @@ public final class JournalContentSummary {
     private final Set<String> producers = new HashSet<>();
     private final Long2ObjectHashMap<Location> messages = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<String> deleted = new Long2ObjectHashMap<>();
-    private final InDoubtBranchTally branches = new InDoubtBranchTally();
+    private final InDoubtXaBranchTally branches = new InDoubtXaBranchTally();
     private final LargeTransactionTally pending = new LargeTransactionTally();
     private long liveLength;
     private long spilledCount;
@@ -42,7 +42,7 @@ public final class JournalContentSummary {
      * @param position the position of its record
      * @param recordLength the size of its record
      */
-    public void add(EffectDescription effect, long position, int recordLength) {
+    public void add(JournalEffectDescription effect, long position, int recordLength) {
         switch (effect.type()) {
             case "DestinationCreated" -> addDestination(effect);
             case "SubscriptionCreated" -> queue(effect.number("queue")).nameSubscription(effect);
@@ -64,7 +64,7 @@ public final class JournalContentSummary {
             case "TransactionCommitted", "SequenceRejected", "ProducerAdvanced" ->
                 producers.add(effect.text("producer"));
             case "ProducerForgotten" -> producers.remove(effect.text("producer"));
-            case EffectReader.UNKNOWN -> unknownCount++;
+            case JournalEffectDescriber.UNKNOWN -> unknownCount++;
             default -> {
                 // Effects on consumers and assigned numbers do not affect these counts.
                 branches.add(effect, recordLength);
@@ -72,7 +72,7 @@ public final class JournalContentSummary {
         }
     }
 
-    private void addDestination(EffectDescription effect) {
+    private void addDestination(JournalEffectDescription effect) {
         long number = effect.number("destination");
         if ("QUEUE".equals(effect.text("kind"))) {
             queue(number).nameQueue(effect.text("name"));
@@ -95,7 +95,7 @@ public final class JournalContentSummary {
         }
     }
 
-    private void addMessage(EffectDescription effect, long position, int recordLength) {
+    private void addMessage(JournalEffectDescription effect, long position, int recordLength) {
         if (effect.fields().containsKey("producer") && effect.number("sequence") != 0) {
             producers.add(effect.text("producer"));
         }
@@ -108,7 +108,7 @@ public final class JournalContentSummary {
         place(number, sent, effect.queueNumbers(), effect.deliveryCounts());
     }
 
-    private void commit(EffectDescription effect) {
+    private void commit(JournalEffectDescription effect) {
         List<Long> destinations = effect.numbers("destinations");
         List<Long> targets = effect.queueNumbers();
         Map<Long, List<Long>> routes = new HashMap<>();
@@ -169,7 +169,7 @@ public final class JournalContentSummary {
         }
     }
 
-    private void removeMessages(EffectDescription effect) {
+    private void removeMessages(JournalEffectDescription effect) {
         QueueContentSummary queue = queues.get(effect.number("queue"));
         if (queue != null) {
             for (long number : effect.messageNumbers()) {
@@ -180,7 +180,7 @@ public final class JournalContentSummary {
         }
     }
 
-    private void countDeliveries(EffectDescription effect) {
+    private void countDeliveries(JournalEffectDescription effect) {
         QueueContentSummary queue = queues.get(effect.number("queue"));
         List<Long> numbers = effect.messageNumbers();
         List<Long> counts = effect.deliveryCounts();

@@ -10,7 +10,7 @@ final class LargeTransactionTally {
     private final Map<Long, Map<Long, Long2ObjectHashMap<MessageRecordLocation>>> byTransaction = new HashMap<>();
 
     /** Adds a message, or updates its position after relocation. */
-    void add(EffectDescription effect, long position, int recordLength) {
+    void add(JournalEffectDescription effect, long position, int recordLength) {
         byTransaction
                 .computeIfAbsent(effect.number("transaction"), key -> new HashMap<>())
                 .computeIfAbsent(effect.number("destination"), key -> new Long2ObjectHashMap<>())

@@ -7,7 +7,7 @@ package io.epona.broker.inspect;
  * @param recordLength the size of the record
  */
 record MessageRecordLocation(String destination, boolean isToQueue, long position, int recordLength) {
-    static MessageRecordLocation of(EffectDescription effect, long position, int recordLength) {
+    static MessageRecordLocation of(JournalEffectDescription effect, long position, int recordLength) {
         return new MessageRecordLocation(
                 effect.messageHeader("destination"),
                 "QUEUE".equals(effect.messageHeader("destinationKind")),

@@ -27,7 +27,7 @@ public final class OfflineMessageReader implements Closeable {
 
     private final Path directory;
     private final TreeMap<Long, JournalSegment> segments = new TreeMap<>();
-    private final Map<Long, RawSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
+    private final Map<Long, RawJournalSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
     private final NioBuffer buffer = new NioBuffer();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder added = new MessageAddedDecoder();
@@ -51,7 +51,7 @@ public final class OfflineMessageReader implements Closeable {
     public Map<String, Object> message(long number, long position) throws IOException {
         ByteBuffer record;
         try {
-            RawSegmentReader file = file(segments.floorEntry(position).getValue());
+            RawJournalSegmentReader file = file(segments.floorEntry(position).getValue());
             record = file.record(file.journalId(), position);
         } catch (NoSuchFileException e) {
             return null;
@@ -69,7 +69,7 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     private Map<String, Object> added(long number) {
-        added.wrapAndApplyHeader(buffer, RawSegmentReader.RECORD_HEADER_LENGTH, header);
+        added.wrapAndApplyHeader(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH, header);
         added.targets().forEach(target -> {});
         int length = added.messageLength();
         int start = added.limit() + MessageAddedDecoder.messageHeaderLength();
@@ -77,7 +77,7 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     private Map<String, Object> relocated(long number) {
-        relocated.wrapAndApplyHeader(buffer, RawSegmentReader.RECORD_HEADER_LENGTH, header);
+        relocated.wrapAndApplyHeader(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH, header);
         relocated.targets().forEach(target -> {});
         int length = relocated.messageLength();
         int start = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
@@ -89,7 +89,7 @@ public final class OfflineMessageReader implements Closeable {
      * one.
      */
     private Map<String, Object> pending() {
-        pending.wrapAndApplyHeader(buffer, RawSegmentReader.RECORD_HEADER_LENGTH, header);
+        pending.wrapAndApplyHeader(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH, header);
         int length = pending.messageLength();
         return read(pending.limit() + PendingAddedDecoder.messageHeaderLength(), length, pending.checksum());
     }
@@ -98,16 +98,16 @@ public final class OfflineMessageReader implements Closeable {
         return MessageChecksum.matches(checksum, buffer, start, length) ? reader.read(buffer, start, length) : Map.of();
     }
 
-    private RawSegmentReader file(JournalSegment segment) throws IOException {
-        RawSegmentReader file = open.get(segment.basePosition());
+    private RawJournalSegmentReader file(JournalSegment segment) throws IOException {
+        RawJournalSegmentReader file = open.get(segment.basePosition());
         if (file == null) {
             if (open.size() == OPEN_LIMIT) {
-                Map.Entry<Long, RawSegmentReader> eldest =
+                Map.Entry<Long, RawJournalSegmentReader> eldest =
                         open.entrySet().iterator().next();
                 open.remove(eldest.getKey());
                 eldest.getValue().close();
             }
-            file = RawSegmentReader.open(directory.resolve(segment.file()), segment.basePosition());
+            file = RawJournalSegmentReader.open(directory.resolve(segment.file()), segment.basePosition());
             open.put(segment.basePosition(), file);
         }
         return file;
@@ -115,7 +115,7 @@ public final class OfflineMessageReader implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (RawSegmentReader file : open.values()) {
+        for (RawJournalSegmentReader file : open.values()) {
             file.close();
         }
     }

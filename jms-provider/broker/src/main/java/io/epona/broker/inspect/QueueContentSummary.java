@@ -30,7 +30,7 @@ public final class QueueContentSummary {
         name = newName;
     }
 
-    void nameSubscription(EffectDescription effect) {
+    void nameSubscription(JournalEffectDescription effect) {
         clientId = effect.text("clientId");
         name = effect.text("name");
         topic = effect.number("topic");

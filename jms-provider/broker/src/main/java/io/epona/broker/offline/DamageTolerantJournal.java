@@ -1,8 +1,8 @@
 package io.epona.broker.offline;
 
 import io.epona.journal.JournalCorruptException;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,11 +17,11 @@ import java.util.stream.Stream;
  * through a staging directory that is deleted on close. Confined to one thread.
  */
 public final class DamageTolerantJournal implements Closeable {
-    private final JournalInspection inspection;
+    private final ReadOnlyJournalInspector inspection;
     private final Path directory;
-    private final DamagedSegmentStaging staging;
+    private final DamagedJournalAssembler staging;
 
-    private DamageTolerantJournal(JournalInspection inspection, Path directory, DamagedSegmentStaging staging) {
+    private DamageTolerantJournal(ReadOnlyJournalInspector inspection, Path directory, DamagedJournalAssembler staging) {
         this.inspection = inspection;
         this.directory = directory;
         this.staging = staging;
@@ -36,7 +36,7 @@ public final class DamageTolerantJournal implements Closeable {
      */
     public static DamageTolerantJournal open(Path directory, Path elsewhere) throws IOException, JournalOpenException {
         try {
-            return new DamageTolerantJournal(JournalInspection.open(directory), directory, null);
+            return new DamageTolerantJournal(ReadOnlyJournalInspector.open(directory), directory, null);
         } catch (JournalCorruptException e) {
             return stage(directory, elsewhere);
         }
@@ -49,9 +49,9 @@ public final class DamageTolerantJournal implements Closeable {
                 elsewhere == null ? Files.createTempDirectory(prefix) : Files.createTempDirectory(elsewhere, prefix);
         boolean isOpen = false;
         try {
-            DamagedSegmentStaging staging = new DamagedSegmentStaging(directory, stagingDirectory);
+            DamagedJournalAssembler staging = new DamagedJournalAssembler(directory, stagingDirectory);
             staging.prepare();
-            JournalInspection inspection = JournalInspection.open(stagingDirectory);
+            ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(stagingDirectory);
             isOpen = true;
             return new DamageTolerantJournal(inspection, stagingDirectory, staging);
         } finally {
@@ -70,7 +70,7 @@ public final class DamageTolerantJournal implements Closeable {
         Files.delete(directory);
     }
 
-    public JournalInspection inspection() {
+    public ReadOnlyJournalInspector inspection() {
         return inspection;
     }
 
@@ -80,7 +80,7 @@ public final class DamageTolerantJournal implements Closeable {
     }
 
     /** The damage to the segment files themselves, found before any record is read. */
-    public List<JournalDamage> damages() {
+    public List<JournalDamagedRange> damages() {
         return staging == null ? List.of() : staging.damages();
     }
 

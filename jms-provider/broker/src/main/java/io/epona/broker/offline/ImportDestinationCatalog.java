@@ -1,15 +1,15 @@
 package io.epona.broker.offline;
 
-import io.epona.broker.inspect.EffectDescription;
-import io.epona.broker.inspect.EffectReader;
-import io.epona.journal.RecordHandler;
-import io.epona.journal.RecordView;
+import io.epona.broker.inspect.JournalEffectDescription;
+import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.journal.RecoveredRecordHandler;
+import io.epona.journal.JournalRecordView;
 import java.util.HashMap;
 import java.util.Map;
 
 /** The destinations and subscriptions in a journal, and the highest numbers assigned. */
-final class ImportDestinationCatalog implements RecordHandler {
-    private final EffectReader reader = new EffectReader(false);
+final class ImportDestinationCatalog implements RecoveredRecordHandler {
+    private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
     private final Map<String, Integer> queues = new HashMap<>();
     private final Map<String, Integer> topics = new HashMap<>();
     private final Map<Key, Subscription> subscriptions = new HashMap<>();
@@ -26,8 +26,8 @@ final class ImportDestinationCatalog implements RecordHandler {
     record Subscription(int queue, int topic) {}
 
     @Override
-    public void onRecord(RecordView view) {
-        EffectDescription effect = reader.describe(view);
+    public void onRecord(JournalRecordView view) {
+        JournalEffectDescription effect = reader.describe(view);
         Map<String, Object> fields = effect.fields();
         switch (effect.type()) {
             case "DestinationCreated" -> {
@@ -65,12 +65,12 @@ final class ImportDestinationCatalog implements RecordHandler {
                 lastMessage = Math.max(lastMessage, (Long) fields.get("shift") + sent);
                 noteNumbers(effect);
             }
-            case EffectReader.UNKNOWN -> unknownCount++;
+            case JournalEffectDescriber.UNKNOWN -> unknownCount++;
             default -> noteNumbers(effect);
         }
     }
 
-    private void noteNumbers(EffectDescription effect) {
+    private void noteNumbers(JournalEffectDescription effect) {
         // A removed message was added earlier, but that record may have been compacted away.
         effect.messageNumbers().forEach(number -> lastMessage = Math.max(lastMessage, number));
         effect.queueNumbers().forEach(number -> lastNumber = Math.max(lastNumber, number));

@@ -30,66 +30,66 @@ final class ImportedMessageFields {
     }
 
     /** @return null if it is absent */
-    String text(String name) throws BadMessageException {
+    String text(String name) throws InvalidImportMessageException {
         return get(name, String.class, "text");
     }
 
-    String requiredText(String name) throws BadMessageException {
+    String requiredText(String name) throws InvalidImportMessageException {
         if (!has(name)) {
-            throw new BadMessageException("field is missing: field=" + name);
+            throw new InvalidImportMessageException("field is missing: field=" + name);
         }
         return text(name);
     }
 
-    long number(String name, long otherwise) throws BadMessageException {
+    long number(String name, long otherwise) throws InvalidImportMessageException {
         Long number = get(name, Long.class, "a whole number");
         return number == null ? otherwise : number;
     }
 
-    int number(String name, int otherwise, int maximum) throws BadMessageException {
+    int number(String name, int otherwise, int maximum) throws InvalidImportMessageException {
         long number = number(name, otherwise);
         if (number < 0 || number > maximum) {
-            throw new BadMessageException(
+            throw new InvalidImportMessageException(
                     "field is out of range: field=" + name + " value=" + number + " range=0.." + maximum);
         }
         return (int) number;
     }
 
-    boolean bool(String name, boolean otherwise) throws BadMessageException {
+    boolean bool(String name, boolean otherwise) throws InvalidImportMessageException {
         Boolean truth = get(name, Boolean.class, "true or false");
         return truth == null ? otherwise : truth;
     }
 
     /** @return null if it is absent */
-    byte[] bytes(String name) throws BadMessageException {
+    byte[] bytes(String name) throws InvalidImportMessageException {
         String text = text(name);
         return text == null ? null : decode(name, text);
     }
 
-    static byte[] decode(String name, String text) throws BadMessageException {
+    static byte[] decode(String name, String text) throws InvalidImportMessageException {
         try {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new BadMessageException("field is not Base64: field=" + name + " cause=" + e.getMessage());
+            throw new InvalidImportMessageException("field is not Base64: field=" + name + " cause=" + e.getMessage());
         }
     }
 
     /** @return null if it is absent */
-    Map<?, ?> map(String name) throws BadMessageException {
+    Map<?, ?> map(String name) throws InvalidImportMessageException {
         return get(name, Map.class, "an object");
     }
 
     /** @return empty if it is absent */
-    List<?> list(String name) throws BadMessageException {
+    List<?> list(String name) throws InvalidImportMessageException {
         List<?> list = get(name, List.class, "an array");
         return list == null ? List.of() : list;
     }
 
-    private <T> T get(String name, Class<T> type, String expected) throws BadMessageException {
+    private <T> T get(String name, Class<T> type, String expected) throws InvalidImportMessageException {
         accessed.add(name);
         Object value = fields.get(name);
         if (value != null && !type.isInstance(value)) {
-            throw new BadMessageException("field has the wrong type: field=" + name + " expected=" + expected);
+            throw new InvalidImportMessageException("field has the wrong type: field=" + name + " expected=" + expected);
         }
         return type.cast(value);
     }

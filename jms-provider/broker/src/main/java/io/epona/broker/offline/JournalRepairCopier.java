@@ -3,14 +3,14 @@ package io.epona.broker.offline;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.QueueContentSummary;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.ExpectedLogStart;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.ExpectedJournalStart;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
-import io.epona.journal.JournalDamage;
+import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import io.epona.protocol.Durability;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     private final JournalContentSummary content;
     private final LongConsumer onPosition;
     private final BlockingJournalWriter output;
-    private final EffectWriter effects = new EffectWriter(Durability.OS);
+    private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> leftOut = new HashSet<>();
     private volatile long timestampMs;
@@ -124,9 +124,9 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     }
 
     @Override
-    public void onRecord(RecordView view) {
+    public void onRecord(JournalRecordView view) {
         // The copy has other positions, and starts at 0.
-        if (view.type() == ExpectedLogStart.TYPE
+        if (view.type() == ExpectedJournalStart.TYPE
                 || view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
             return;
         }
@@ -146,7 +146,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         onPosition.accept(view.position());
     }
 
-    private boolean isLeftOut(RecordView view) {
+    private boolean isLeftOut(JournalRecordView view) {
         // Such a record is always its own group, so omitting it leaves no group open.
         return view.endsGroup()
                 && !leftOut.isEmpty()
@@ -165,17 +165,17 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     }
 
     @Override
-    public void onBatch(RecordView view, long syncedPosition) {
+    public void onBatch(JournalRecordView view, long syncedPosition) {
         // The copy has its own batches.
     }
 
     @Override
-    public void onDamage(JournalDamage damage) {
+    public void onDamage(JournalDamagedRange damage) {
         // Damaged records are omitted.
     }
 
     @Override
-    public void onLost(RecordView view, boolean isIntact) {
+    public void onLost(JournalRecordView view, boolean isIntact) {
         // The records of an incomplete group are omitted.
     }
 

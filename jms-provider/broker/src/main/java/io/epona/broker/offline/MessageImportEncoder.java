@@ -5,7 +5,7 @@ import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.selector.SelectorSyntaxException;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.NameValidator;
+import io.epona.protocol.text.JmsNameValidator;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
@@ -36,9 +36,9 @@ public final class MessageImportEncoder {
      * Encodes a message.
      *
      * @param line strings, longs, booleans, lists, and maps of these; fractional numbers are strings
-     * @throws BadMessageException if the fields do not form a valid message
+     * @throws InvalidImportMessageException if the fields do not form a valid message
      */
-    public ImportedMessage write(Map<String, Object> line) throws BadMessageException {
+    public ImportedMessage write(Map<String, Object> line) throws InvalidImportMessageException {
         ImportedMessageFields fields = new ImportedMessageFields(line);
         String destination = destination("destination", fields.requiredText("destination"));
         boolean isQueue = destination.startsWith(QUEUE);
@@ -64,37 +64,37 @@ public final class MessageImportEncoder {
         return unknown;
     }
 
-    private static String destination(String field, String text) throws BadMessageException {
+    private static String destination(String field, String text) throws InvalidImportMessageException {
         if (!text.startsWith(QUEUE) && !text.startsWith(TOPIC)) {
-            throw new BadMessageException("destination must be queue://name or topic://name: field=" + field);
+            throw new InvalidImportMessageException("destination must be queue://name or topic://name: field=" + field);
         }
         requireName(field, text.substring(QUEUE.length()));
         return text;
     }
 
-    private static String requireName(String field, String name) throws BadMessageException {
+    private static String requireName(String field, String name) throws InvalidImportMessageException {
         int length = Utf8.encode(name).length;
         if (length == 0 || length > Protocol.MAX_NAME_LENGTH) {
-            throw new BadMessageException(
+            throw new InvalidImportMessageException(
                     "name must have 1 to " + Protocol.MAX_NAME_LENGTH + " bytes: field=" + field + " length=" + length);
         }
-        if (NameValidator.findProblem(name) != null) {
-            throw new BadMessageException(
+        if (JmsNameValidator.findProblem(name) != null) {
+            throw new InvalidImportMessageException(
                     "name must not have control characters or halves of surrogate pairs: field=" + field);
         }
         return name;
     }
 
-    private ImportSubscriptionTarget subscription(Object value) throws BadMessageException {
+    private ImportSubscriptionTarget subscription(Object value) throws InvalidImportMessageException {
         if (!(value instanceof Map<?, ?> map)) {
-            throw new BadMessageException("subscription must be an object: field=subscriptions");
+            throw new InvalidImportMessageException("subscription must be an object: field=subscriptions");
         }
         @SuppressWarnings("unchecked") // Keys of an object are text.
         ImportedMessageFields fields = new ImportedMessageFields((Map<String, Object>) map);
         String clientId = fields.requiredText("clientId");
         String name = requireName("subscriptions.name", fields.requiredText("name"));
         if (clientId.length() > Protocol.MAX_NAME_LENGTH) {
-            throw new BadMessageException(
+            throw new InvalidImportMessageException(
                     "client id is too long: length=" + clientId.length() + " limit=" + Protocol.MAX_NAME_LENGTH);
         }
         String selector = Objects.requireNonNullElse(fields.text("selector"), "");
@@ -103,7 +103,7 @@ public final class MessageImportEncoder {
                 MessageSelector.parse(selector);
             }
         } catch (SelectorSyntaxException e) {
-            throw new BadMessageException("selector is invalid: " + e.getMessage());
+            throw new InvalidImportMessageException("selector is invalid: " + e.getMessage());
         }
         boolean isShared = fields.bool("shared", false);
         boolean isNoLocal = fields.bool("noLocal", false);
@@ -113,7 +113,7 @@ public final class MessageImportEncoder {
     }
 
     private static byte[] encode(ImportedMessageFields fields, String destination, Options options)
-            throws BadMessageException {
+            throws InvalidImportMessageException {
         boolean hasOther = fields.has("jmsDestination");
         String sentTo = hasOther ? destination("jmsDestination", fields.text("jmsDestination")) : destination;
         String replyTo = fields.has("replyTo") ? destination("replyTo", fields.text("replyTo")) : null;
@@ -158,7 +158,7 @@ public final class MessageImportEncoder {
         return bytes;
     }
 
-    private static int length(byte[][] texts, byte[] properties, byte[] body) throws BadMessageException {
+    private static int length(byte[][] texts, byte[] properties, byte[] body) throws InvalidImportMessageException {
         long length = MessageHeaderEncoder.ENCODED_LENGTH
                 + MessageEncoder.BLOCK_LENGTH
                 + MessageEncoder.propertiesHeaderLength()
@@ -169,27 +169,27 @@ public final class MessageImportEncoder {
             length += MessageEncoder.destinationHeaderLength() + text.length;
         }
         if (length > Protocol.MAX_MESSAGE_LENGTH) {
-            throw new BadMessageException(
+            throw new InvalidImportMessageException(
                     "message is too long: length=" + length + " limit=" + Protocol.MAX_MESSAGE_LENGTH);
         }
         return (int) length;
     }
 
-    static byte[] shortText(String field, String text) throws BadMessageException {
+    static byte[] shortText(String field, String text) throws InvalidImportMessageException {
         byte[] bytes = text == null ? NOTHING : Utf8.encode(text);
         if (bytes.length > SHORT_LIMIT) {
-            throw new BadMessageException(
+            throw new InvalidImportMessageException(
                     "field is too long: field=" + field + " length=" + bytes.length + " limit=" + SHORT_LIMIT);
         }
         return bytes;
     }
 
-    private static byte[] correlationId(ImportedMessageFields fields) throws BadMessageException {
+    private static byte[] correlationId(ImportedMessageFields fields) throws InvalidImportMessageException {
         byte[] bytes = fields.bytes("correlationIdBytes");
         return bytes == null ? shortText("correlationId", fields.text("correlationId")) : bytes;
     }
 
-    private static byte[] properties(ImportedMessageFields fields) throws BadMessageException {
+    private static byte[] properties(ImportedMessageFields fields) throws InvalidImportMessageException {
         byte[] encoded = fields.bytes("propertiesBase64");
         if (encoded != null) {
             return encoded;
@@ -198,16 +198,16 @@ public final class MessageImportEncoder {
         return properties == null ? NOTHING : TypedValueImportEncoder.named("properties", properties);
     }
 
-    private static BodyKind kind(String name) throws BadMessageException {
+    private static BodyKind kind(String name) throws InvalidImportMessageException {
         return Stream.of(BodyKind.values())
                 .filter(kind -> kind != BodyKind.NULL_VAL)
                 .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(name))
                 .findFirst()
-                .orElseThrow(() -> new BadMessageException("body kind is unknown: bodyKind=" + name));
+                .orElseThrow(() -> new InvalidImportMessageException("body kind is unknown: bodyKind=" + name));
     }
 
     /** @return null if there is none */
-    private static byte[] body(ImportedMessageFields fields, BodyKind kind) throws BadMessageException {
+    private static byte[] body(ImportedMessageFields fields, BodyKind kind) throws InvalidImportMessageException {
         byte[] encoded = fields.bytes("bodyBase64");
         if (encoded != null) {
             return encoded;
@@ -219,7 +219,7 @@ public final class MessageImportEncoder {
             case BYTES, OBJECT -> fields.bytes("body");
             case MAP -> TypedValueImportEncoder.named("body", fields.map("body"));
             case STREAM -> TypedValueImportEncoder.unnamed("body", fields.list("body"));
-            case EMPTY, NULL_VAL -> throw new BadMessageException("an empty message has no body: field=body");
+            case EMPTY, NULL_VAL -> throw new InvalidImportMessageException("an empty message has no body: field=body");
         };
     }
 

@@ -1,8 +1,8 @@
 package io.epona.broker.offline;
 
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.ProducerSequence;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalFailedException;
@@ -22,7 +22,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
 
     private final ImportDestinationCatalog known = new ImportDestinationCatalog();
-    private final EffectWriter effects = new EffectWriter(Durability.FSYNC);
+    private final JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
     private final NioBuffer message = new NioBuffer();
     private final IntArrayList targets = new IntArrayList();
     private final IntArrayList deliveryCounts = new IntArrayList();
@@ -61,10 +61,10 @@ public final class OfflineMessageImporter implements AutoCloseable {
      * Adds a message, which is durable once {@link #durableCount} includes it.
      *
      * @return false if it was skipped because it is a topic message without subscriptions
-     * @throws BadMessageException if a subscription of that name belongs to another topic
+     * @throws InvalidImportMessageException if a subscription of that name belongs to another topic
      * @throws JournalFailedException if the journal has failed
      */
-    public boolean add(ImportedMessage imported) throws BadMessageException, IOException {
+    public boolean add(ImportedMessage imported) throws InvalidImportMessageException, IOException {
         targets.clear();
         deliveryCounts.clear();
         if (imported.isQueue()) {
@@ -97,14 +97,14 @@ public final class OfflineMessageImporter implements AutoCloseable {
         return number;
     }
 
-    private int subscription(ImportSubscriptionTarget target, String topicName) throws BadMessageException {
+    private int subscription(ImportSubscriptionTarget target, String topicName) throws InvalidImportMessageException {
         ImportDestinationCatalog.Subscription subscription = known.subscription(target.clientId(), target.name());
         Integer topic = known.destination(topicName, false);
         if (subscription == null) {
             int topicNumber = destination(topicName, false);
             subscription = new ImportDestinationCatalog.Subscription(known.nextNumber(), topicNumber);
             known.addSubscription(target.clientId(), target.name(), subscription);
-            effects.subscriptionCreated(new EffectWriter.SubscriptionFields(
+            effects.subscriptionCreated(new JournalEffectWriter.SubscriptionFields(
                     subscription.queue(),
                     topicNumber,
                     target.isShared(),
@@ -113,7 +113,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
                     target.name(),
                     target.selector()));
         } else if (topic == null || topic != subscription.topic()) {
-            throw new BadMessageException("durable subscription belongs to another topic: clientId=" + target.clientId()
+            throw new InvalidImportMessageException("durable subscription belongs to another topic: clientId=" + target.clientId()
                     + " name=" + target.name() + " topic=" + topicName);
         }
         return subscription.queue();

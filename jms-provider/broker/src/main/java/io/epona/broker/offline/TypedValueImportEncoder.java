@@ -21,7 +21,7 @@ final class TypedValueImportEncoder {
 
     private record Entry(byte[] name, ValueKind kind, long bits, byte[] content) {}
 
-    static byte[] named(String field, Map<?, ?> values) throws BadMessageException {
+    static byte[] named(String field, Map<?, ?> values) throws InvalidImportMessageException {
         TypedValueImportEncoder writer = new TypedValueImportEncoder();
         for (Map.Entry<?, ?> value : values.entrySet()) {
             writer.add(field + "." + value.getKey(), value.getKey().toString(), value.getValue());
@@ -29,7 +29,7 @@ final class TypedValueImportEncoder {
         return writer.encode(field);
     }
 
-    static byte[] unnamed(String field, List<?> values) throws BadMessageException {
+    static byte[] unnamed(String field, List<?> values) throws InvalidImportMessageException {
         TypedValueImportEncoder writer = new TypedValueImportEncoder();
         for (int i = 0; i < values.size(); i++) {
             writer.add(field + "[" + i + "]", "", values.get(i));
@@ -37,9 +37,9 @@ final class TypedValueImportEncoder {
         return writer.encode(field);
     }
 
-    private void add(String field, String name, Object value) throws BadMessageException {
+    private void add(String field, String name, Object value) throws InvalidImportMessageException {
         if (!(value instanceof Map<?, ?> map) || map.size() != 1) {
-            throw new BadMessageException("value must be an object that maps its type to the value: field=" + field);
+            throw new InvalidImportMessageException("value must be an object that maps its type to the value: field=" + field);
         }
         Map.Entry<?, ?> typed = map.entrySet().iterator().next();
         try {
@@ -51,11 +51,11 @@ final class TypedValueImportEncoder {
                     + ValuesEncoder.EntriesEncoder.contentHeaderLength()
                     + entry.content().length;
         } catch (ClassCastException | NullPointerException | ArithmeticException | NumberFormatException e) {
-            throw new BadMessageException("value does not match its type: field=" + field + " type=" + typed.getKey());
+            throw new InvalidImportMessageException("value does not match its type: field=" + field + " type=" + typed.getKey());
         }
     }
 
-    private static Entry entry(String field, String name, String type, Object value) throws BadMessageException {
+    private static Entry entry(String field, String name, String type, Object value) throws InvalidImportMessageException {
         byte[] encodedName = MessageImportEncoder.shortText(field, name);
         return switch (type) {
             case "null" -> new Entry(encodedName, ValueKind.NOTHING, 0, NOTHING);
@@ -76,7 +76,7 @@ final class TypedValueImportEncoder {
             case "string" -> new Entry(encodedName, ValueKind.TEXT, 0, Utf8.encode((String) value));
             case "bytes" ->
                 new Entry(encodedName, ValueKind.BYTES, 0, ImportedMessageFields.decode(field, (String) value));
-            default -> throw new BadMessageException("value type is unknown: field=" + field + " type=" + type);
+            default -> throw new InvalidImportMessageException("value type is unknown: field=" + field + " type=" + type);
         };
     }
 
@@ -94,9 +94,9 @@ final class TypedValueImportEncoder {
         return text.charAt(0);
     }
 
-    private byte[] encode(String field) throws BadMessageException {
+    private byte[] encode(String field) throws InvalidImportMessageException {
         if (entries.size() > Protocol.MAX_GROUP_COUNT) {
-            throw new BadMessageException("field has too many values: field=" + field + " count=" + entries.size()
+            throw new InvalidImportMessageException("field has too many values: field=" + field + " count=" + entries.size()
                     + " limit=" + Protocol.MAX_GROUP_COUNT);
         }
         byte[] bytes = new byte[length];

@@ -13,7 +13,7 @@ final class ConsumerDispatcher {
     /** Delay for a corrupt message. It is quarantined long before this elapses, unless the disk is full. */
     private static final long DAMAGED_DELAY_MS = 1_000;
 
-    private final PriorityLane[] lanes;
+    private final QueuePriorityLane[] lanes;
     private final Runnable onWork;
     /** The single waiting consumer; null if there is none, or once {@link #waiting} exists. */
     private QueueConsumer onlyConsumer;
@@ -40,7 +40,7 @@ final class ConsumerDispatcher {
      * @param lanes the queue's own array, to which the queue adds lanes
      * @param onWork runs when a consumer may have become eligible for dispatch
      */
-    ConsumerDispatcher(PriorityLane[] lanes, Runnable onWork) {
+    ConsumerDispatcher(QueuePriorityLane[] lanes, Runnable onWork) {
         this.lanes = lanes;
         this.onWork = onWork;
     }
@@ -229,12 +229,12 @@ final class ConsumerDispatcher {
     }
 
     /** Delivers messages until no consumer can accept more or the turn's limit is reached. */
-    DispatchResult dispatch(DispatchTurn turn) {
+    DispatchStopReason dispatch(QueueDispatchTurn turn) {
         firstSkipped = null;
         if (groups != null) {
             groups.beginTurn();
         }
-        DispatchResult result = dispatchAll(turn);
+        DispatchStopReason result = dispatchAll(turn);
         if (firstSkipped != null && firstSkipped.isInLine()) {
             while (first() != firstSkipped) {
                 rotate();
@@ -242,7 +242,7 @@ final class ConsumerDispatcher {
         }
         firstSkipped = null;
         sortByPriority();
-        return groups != null && groups.hasNewWork() ? DispatchResult.LIMIT : result;
+        return groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
     }
 
     /** Restores priority order after consumers that found no matching message were rotated to the back. */
@@ -257,12 +257,12 @@ final class ConsumerDispatcher {
         }
     }
 
-    private DispatchResult dispatchAll(DispatchTurn turn) {
+    private DispatchStopReason dispatchAll(QueueDispatchTurn turn) {
         int fruitlessCount = 0;
         while (!turn.isOver()) {
             QueueConsumer consumer = nextEligible();
             if (consumer == null) {
-                return DispatchResult.DONE;
+                return DispatchStopReason.DONE;
             } else if (fruitlessCount >= (hasSeveralWaiting() ? waiting.size() : 1)) {
                 return turn.result();
             } else if (dispatch(turn, consumer)) {
@@ -271,13 +271,13 @@ final class ConsumerDispatcher {
                 }
                 fruitlessCount = 0;
             } else if (selectiveConsumers.isEmpty() && (groups == null || !groups.hasOffers())) {
-                return turn.isOver() ? DispatchResult.LIMIT : turn.result();
+                return turn.isOver() ? DispatchStopReason.LIMIT : turn.result();
             } else {
                 fruitlessCount++;
                 rotate();
             }
         }
-        return DispatchResult.LIMIT;
+        return DispatchStopReason.LIMIT;
     }
 
     private void rotate() {
@@ -287,19 +287,19 @@ final class ConsumerDispatcher {
     }
 
     /** Delivers the consumer's next eligible message, and returns whether there was one. */
-    private boolean dispatch(DispatchTurn turn, QueueConsumer consumer) {
+    private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer) {
         if (consumer.isSelective() && turn.budget().isSpent()) {
             turn.noteUnfinished();
             firstSkipped = firstSkipped == null ? consumer : firstSkipped;
             return false;
         } else if (consumer.isSelective()) {
-            SelectorCursor cursor = consumer.cursor();
+            SelectorQueueCursor cursor = consumer.cursor();
             return cursor.find(turn) && dispatch(turn, consumer, cursor.foundChunk(), cursor.foundIndex());
         } else if (groups != null) {
             return dispatchGrouped(turn, consumer);
         }
         while (!turn.isOver() && !turn.isExhausted()) {
-            PriorityLane lane = laneWithReady(turn);
+            QueuePriorityLane lane = laneWithReady(turn);
             if (lane == null) {
                 turn.noteExhausted();
             } else if (!turn.dropIfExpired(lane.foundChunk(), lane.foundIndex())) {
@@ -310,10 +310,10 @@ final class ConsumerDispatcher {
     }
 
     /** Dispatch with message groups: the next message may have to go to another consumer, or be skipped. */
-    private boolean dispatchGrouped(DispatchTurn turn, QueueConsumer consumer) {
+    private boolean dispatchGrouped(QueueDispatchTurn turn, QueueConsumer consumer) {
         while (!turn.isOver()) {
             boolean hasOwn = groups.findOwn(turn, consumer);
-            PriorityLane lane = turn.isExhausted() ? null : laneWithReady(turn);
+            QueuePriorityLane lane = turn.isExhausted() ? null : laneWithReady(turn);
             if (lane == null) {
                 turn.noteExhausted();
             }
@@ -342,7 +342,7 @@ final class ConsumerDispatcher {
         return false;
     }
 
-    private boolean dispatch(DispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+    private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
         turn.use();
         if (turn.isDamaged(chunk, index)) {
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
@@ -372,9 +372,9 @@ final class ConsumerDispatcher {
         return null;
     }
 
-    private PriorityLane laneWithReady(DispatchTurn turn) {
+    private QueuePriorityLane laneWithReady(QueueDispatchTurn turn) {
         for (int priority = lanes.length - 1; priority >= 0; priority--) {
-            PriorityLane lane = lanes[priority];
+            QueuePriorityLane lane = lanes[priority];
             if (lane != null && lane.findReady(turn.visibility())) {
                 return lane;
             } else if (lane != null && lane.isHidden()) {

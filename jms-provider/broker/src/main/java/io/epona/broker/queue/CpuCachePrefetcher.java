@@ -21,7 +21,7 @@ public final class CpuCachePrefetcher {
     public void beforeAdding(MessageQueue[] queues) {
         int sum = readQueues(queues);
         for (MessageQueue queue : queues) {
-            PriorityLane lane = queue == null ? null : queue.lanes[DEFAULT_PRIORITY];
+            QueuePriorityLane lane = queue == null ? null : queue.lanes[DEFAULT_PRIORITY];
             sum += lane == null ? 0 : lane.foundIndex();
         }
         for (MessageQueue queue : queues) {
@@ -36,7 +36,7 @@ public final class CpuCachePrefetcher {
     }
 
     private static QueueEntryChunk last(MessageQueue queue) {
-        PriorityLane lane = queue == null ? null : queue.lanes[DEFAULT_PRIORITY];
+        QueuePriorityLane lane = queue == null ? null : queue.lanes[DEFAULT_PRIORITY];
         return lane == null ? null : lane.last();
     }
 

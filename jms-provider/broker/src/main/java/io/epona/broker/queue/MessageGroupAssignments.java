@@ -13,7 +13,7 @@ import java.util.List;
  * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
  * is room, so that a group usually returns to its previous consumer.
  */
-final class MessageGroupAssignments implements GroupEntryListener {
+final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static final int WIDTH = 3;
     /** Column: the owner's number in the high half, {@link #assignedEpoch} in the low half. */
     private static final int OWNER = 1;
@@ -30,7 +30,7 @@ final class MessageGroupAssignments implements GroupEntryListener {
     /** The next message starts the group again, whichever consumer receives it. */
     private static final int CLOSED = 0;
 
-    private final PriorityLane[] lanes;
+    private final QueuePriorityLane[] lanes;
     private final ConsumerDispatcher line;
     private final Runnable onWork;
     private final LongRowHashTable table = new LongRowHashTable(WIDTH);
@@ -50,17 +50,17 @@ final class MessageGroupAssignments implements GroupEntryListener {
     private QueueEntryChunk ownChunk;
     private int ownIndex;
 
-    private MessageGroupAssignments(PriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
+    private MessageGroupAssignments(QueuePriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
         this.lanes = lanes;
         this.line = line;
         this.onWork = onWork;
     }
 
     /** Enables message groups for these lanes. */
-    static MessageGroupAssignments enable(PriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
+    static MessageGroupAssignments enable(QueuePriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
         MessageGroupAssignments groups = new MessageGroupAssignments(lanes, line, onWork);
         line.setGroups(groups);
-        for (PriorityLane lane : lanes) {
+        for (QueuePriorityLane lane : lanes) {
             if (lane != null) {
                 lane.setGroups(groups);
             }
@@ -282,7 +282,7 @@ final class MessageGroupAssignments implements GroupEntryListener {
         long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
         boolean isOffered = false;
         if (counts == 0) {
-            for (PriorityLane lane : lanes) {
+            for (QueuePriorityLane lane : lanes) {
                 isOffered |= lane != null && lane.offerSkipped(key);
             }
             return line.offerSkipped(key) || isOffered;
@@ -293,7 +293,7 @@ final class MessageGroupAssignments implements GroupEntryListener {
         } else if (owner.isSelective()) {
             return owner.cursor().offerSkipped(key);
         }
-        for (PriorityLane lane : lanes) {
+        for (QueuePriorityLane lane : lanes) {
             long number = lane == null ? 0 : lane.firstSkipped(key);
             if (number != 0) {
                 isOffered = true;
@@ -315,10 +315,10 @@ final class MessageGroupAssignments implements GroupEntryListener {
     }
 
     /** Finds a skipped message of the consumer's groups; {@link #ownChunk} and {@link #ownIndex} then identify it. */
-    boolean findOwn(DispatchTurn turn, QueueConsumer consumer) {
+    boolean findOwn(QueueDispatchTurn turn, QueueConsumer consumer) {
         while (consumer.firstOffer() != 0) {
             long number = consumer.firstOffer();
-            PriorityLane lane = laneOf(number);
+            QueuePriorityLane lane = laneOf(number);
             if (lane != null) {
                 ownChunk = lane.foundChunk();
                 ownIndex = lane.foundIndex();
@@ -337,8 +337,8 @@ final class MessageGroupAssignments implements GroupEntryListener {
         return false;
     }
 
-    private PriorityLane laneOf(long number) {
-        for (PriorityLane lane : lanes) {
+    private QueuePriorityLane laneOf(long number) {
+        for (QueuePriorityLane lane : lanes) {
             if (lane != null && lane.isReady(number) && lane.find(number)) {
                 return lane;
             }
@@ -355,7 +355,7 @@ final class MessageGroupAssignments implements GroupEntryListener {
     }
 
     /** Whether the message from {@link #findOwn} precedes the one that a lane found. The lane is null if none did. */
-    boolean isOwnNext(PriorityLane lane, QueueEntryChunk chunk, int index) {
+    boolean isOwnNext(QueuePriorityLane lane, QueueEntryChunk chunk, int index) {
         if (lane == null || lane == ownChunk.lane()) {
             return lane == null || ownChunk.number(ownIndex) <= chunk.number(index);
         }
@@ -408,7 +408,7 @@ final class MessageGroupAssignments implements GroupEntryListener {
 
     /** Whether a ready message may have been skipped. If not, there is nothing to offer. */
     boolean hasSkipped() {
-        for (PriorityLane lane : lanes) {
+        for (QueuePriorityLane lane : lanes) {
             if (lane != null && lane.hasSkipped()) {
                 return true;
             }

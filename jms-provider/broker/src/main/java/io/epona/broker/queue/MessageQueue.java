@@ -16,13 +16,13 @@ public final class MessageQueue {
     private final QueueName name;
     private final boolean isDurable;
     private final Consumer<MessageQueue> onWork;
-    final ChunkDeadlineHeap deadlines;
-    final PriorityLane[] lanes = new PriorityLane[PRIORITIES];
+    final QueueChunkDeadlineHeap deadlines;
+    final QueuePriorityLane[] lanes = new QueuePriorityLane[PRIORITIES];
     private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
-    private final AwaitedMessageHolders awaitedHolders = new AwaitedMessageHolders(this::wake);
+    private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
     private final QueueRecovery recovery = new QueueRecovery(this);
 
-    private WithheldMessages withheld;
+    private NotYetDeliverableMessages withheld;
 
     private boolean isScheduled;
     private long triggerPosition = -1;
@@ -36,7 +36,7 @@ public final class MessageQueue {
 
     /** Creates a JMS queue with a deadline heap of its own, which no timer polls. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
-        this(number, QueueName.ofQueue(name), isDurable, onWork, new ChunkDeadlineHeap());
+        this(number, QueueName.ofQueue(name), isDurable, onWork, new QueueChunkDeadlineHeap());
     }
 
     /**
@@ -45,10 +45,10 @@ public final class MessageQueue {
      * @param number identifies the queue in the journal
      * @param isDurable whether its persistent messages survive a restart
      * @param onWork called when there may be something to dispatch
-     * @param deadlines where its chunks wait until {@link QueueEntryScheduler#onDeadline} is due
+     * @param deadlines where its chunks wait until {@link QueueEntryDeadlines#onDeadline} is due
      */
     public MessageQueue(
-            int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, ChunkDeadlineHeap deadlines) {
+            int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, QueueChunkDeadlineHeap deadlines) {
         this.number = number;
         this.name = name;
         this.isDurable = isDurable;
@@ -116,7 +116,7 @@ public final class MessageQueue {
     }
 
     /** Former consumers that may still hold messages. The queue delivers nothing while there are any. */
-    public AwaitedMessageHolders awaitedHolders() {
+    public ConsumersAwaitingResume awaitedHolders() {
         return awaitedHolders;
     }
 
@@ -161,7 +161,7 @@ public final class MessageQueue {
         if (isDiscarded) {
             throw new IllegalStateException("stale reference to a deleted queue: name=" + name());
         }
-        PriorityLane lane = lane(priority);
+        QueuePriorityLane lane = lane(priority);
         QueueEntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
         addedCount++;
         messageCount++;
@@ -180,10 +180,10 @@ public final class MessageQueue {
         }
     }
 
-    PriorityLane lane(int priority) {
-        PriorityLane lane = lanes[priority];
+    QueuePriorityLane lane(int priority) {
+        QueuePriorityLane lane = lanes[priority];
         if (lane == null) {
-            lane = new PriorityLane(this, deadlines);
+            lane = new QueuePriorityLane(this, deadlines);
             lane.setGroups(dispatcher.groups());
             lanes[priority] = lane;
         }
@@ -204,7 +204,7 @@ public final class MessageQueue {
 
     /** Visits the message with this number and priority, if it is in the queue. */
     public void visit(long messageNumber, int priority, QueueEntryVisitor visitor) {
-        PriorityLane lane = lanes[priority];
+        QueuePriorityLane lane = lanes[priority];
         if (lane != null && lane.find(messageNumber)) {
             visitor.onEntry(lane.foundChunk(), lane.foundIndex());
         }
@@ -256,8 +256,8 @@ public final class MessageQueue {
     }
 
     /** Creates the cursor of a selective consumer. */
-    SelectorCursor cursor(QueueEntryFilter filter, QueueConsumer consumer) {
-        return new SelectorCursor(lanes, filter, key -> dispatcher.groups().admits(consumer, key));
+    SelectorQueueCursor cursor(QueueEntryFilter filter, QueueConsumer consumer) {
+        return new SelectorQueueCursor(lanes, filter, key -> dispatcher.groups().admits(consumer, key));
     }
 
     ConsumerDispatcher dispatcher() {
@@ -271,11 +271,11 @@ public final class MessageQueue {
      * @param turn a turn that has just begun
      * @return why the turn ended
      */
-    public DispatchResult dispatch(DispatchTurn turn) {
+    public DispatchStopReason dispatch(QueueDispatchTurn turn) {
         if (!awaitedHolders.isEmpty()) {
-            return DispatchResult.DONE;
+            return DispatchStopReason.DONE;
         }
-        turn.withhold(withheld == null ? WithheldMessages.NONE : withheld.firstNumber(turn.durablePosition()));
+        turn.withhold(withheld == null ? NotYetDeliverableMessages.NONE : withheld.firstNumber(turn.durablePosition()));
         return dispatcher.dispatch(turn);
     }
 
@@ -284,7 +284,7 @@ public final class MessageQueue {
      * messages themselves are durable. Positions must not decrease between calls.
      */
     public void withhold(long firstNumber, long position) {
-        withheld = WithheldMessages.plus(withheld, firstNumber, position);
+        withheld = NotYetDeliverableMessages.plus(withheld, firstNumber, position);
     }
 
     void lock(QueueEntryChunk chunk, int index) {
@@ -341,8 +341,8 @@ public final class MessageQueue {
         return isDiscarded;
     }
 
-    PriorityLane laneOf(long messageNumber) {
-        for (PriorityLane lane : lanes) {
+    QueuePriorityLane laneOf(long messageNumber) {
+        for (QueuePriorityLane lane : lanes) {
             if (lane != null && lane.find(messageNumber)) {
                 return lane;
             }

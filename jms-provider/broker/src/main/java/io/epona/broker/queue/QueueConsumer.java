@@ -5,9 +5,9 @@ import io.epona.protocol.Protocol;
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer {
     private final MessageQueue queue;
-    private final DeliveryTarget target;
+    private final ConsumerDeliverySender target;
     /** Null unless the consumer has a selector. */
-    private final SelectorCursor cursor;
+    private final SelectorQueueCursor cursor;
 
     private final InFlightDeliveries inFlight = new InFlightDeliveries();
 
@@ -40,7 +40,7 @@ public final class QueueConsumer {
     private boolean isInResumedBranch;
 
     /** Creates a consumer without a selector. */
-    public QueueConsumer(MessageQueue queue, DeliveryTarget target) {
+    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender target) {
         this(queue, target, null);
     }
 
@@ -49,7 +49,7 @@ public final class QueueConsumer {
      *
      * @param filter selects its messages; null for all
      */
-    public QueueConsumer(MessageQueue queue, DeliveryTarget target, QueueEntryFilter filter) {
+    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender target, QueueEntryFilter filter) {
         this.queue = queue;
         this.target = target;
         this.cursor = filter == null ? null : queue.cursor(filter, this);
@@ -158,7 +158,7 @@ public final class QueueConsumer {
         return cursor != null;
     }
 
-    SelectorCursor cursor() {
+    SelectorQueueCursor cursor() {
         return cursor;
     }
 

@@ -17,7 +17,7 @@ public final class QueueEntryChunk {
     private static final int REST = 2;
     private static final long TRAITS_MASK = 0xFFFFFFFFL;
 
-    private final PriorityLane lane;
+    private final QueuePriorityLane lane;
     /**
      * Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half).
      */
@@ -29,8 +29,8 @@ public final class QueueEntryChunk {
     /** See {@link MessageGroupKey}; null if no message in it has ever had a group. */
     private long[] groups;
 
-    private long deadlineMs = ChunkDeadlineHeap.NEVER;
-    private int heapIndex = ChunkDeadlineHeap.NOT_IN_HEAP;
+    private long deadlineMs = QueueChunkDeadlineHeap.NEVER;
+    private int heapIndex = QueueChunkDeadlineHeap.NOT_IN_HEAP;
     private int size;
     private int liveCount;
     /** Advances by {@link #CAPACITY} whenever the indexes are reused; never negative. */
@@ -42,7 +42,7 @@ public final class QueueEntryChunk {
 
     private long highestPosition = Long.MIN_VALUE;
 
-    QueueEntryChunk(PriorityLane lane) {
+    QueueEntryChunk(QueuePriorityLane lane) {
         this.lane = lane;
     }
 
@@ -75,11 +75,11 @@ public final class QueueEntryChunk {
         return highestPosition;
     }
 
-    PriorityLane lane() {
+    QueuePriorityLane lane() {
         return lane;
     }
 
-    /** This chunk's key in {@link ChunkDeadlineHeap}: no entry is due or expires earlier. */
+    /** This chunk's key in {@link QueueChunkDeadlineHeap}: no entry is due or expires earlier. */
     long deadlineMs() {
         return deadlineMs;
     }
@@ -88,7 +88,7 @@ public final class QueueEntryChunk {
         deadlineMs = newDeadlineMs;
     }
 
-    /** This chunk's index in {@link ChunkDeadlineHeap}, which maintains it. */
+    /** This chunk's index in {@link QueueChunkDeadlineHeap}, which maintains it. */
     int heapIndex() {
         return heapIndex;
     }
@@ -358,14 +358,14 @@ public final class QueueEntryChunk {
         }
     }
 
-    /** When the entry becomes due or expires, or {@link ChunkDeadlineHeap#NEVER}. */
+    /** When the entry becomes due or expires, or {@link QueueChunkDeadlineHeap#NEVER}. */
     long deadlineMs(int index) {
         QueueEntryState state = state(index);
         if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
-            return ChunkDeadlineHeap.NEVER;
+            return QueueChunkDeadlineHeap.NEVER;
         }
         long expirationMs = expirationMs(index);
-        long endMs = expirationMs == 0 ? ChunkDeadlineHeap.NEVER : expirationMs;
+        long endMs = expirationMs == 0 ? QueueChunkDeadlineHeap.NEVER : expirationMs;
         return state == QueueEntryState.DELAYED ? Math.min(endMs, duesMs[index]) : endMs;
     }
 

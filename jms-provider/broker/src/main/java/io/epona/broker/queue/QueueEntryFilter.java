@@ -7,11 +7,11 @@ public interface QueueEntryFilter {
     boolean matches(QueueEntryChunk chunk, int index);
 
     /** Returns false if the message can be ruled out without reading it. */
-    default boolean mayMatch(QueueEntryChunk chunk, int index, ScanBudget budget) {
+    default boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
         return true;
     }
 
-    /** The cost of evaluating the filter, on top of reading the message, in {@link ScanBudget} units. */
+    /** The cost of evaluating the filter, on top of reading the message, in {@link QueueScanBudget} units. */
     default int cost() {
         return 0;
     }

@@ -1,8 +1,8 @@
 package io.epona.broker.queue;
 
-/** Follows the entries of an {@link ObservedQueue}. Callbacks run in the middle of a change, so they must not use the queue. */
+/** Follows the entries of an {@link QueueObserverView}. Callbacks run in the middle of a change, so they must not use the queue. */
 public interface QueueEntryObserver {
-    /** A message of this length was added. Its changes are reported once it has been {@linkplain ObservedQueue#scan scanned}. */
+    /** A message of this length was added. Its changes are reported once it has been {@linkplain QueueObserverView#scan scanned}. */
     void onAdded(int length);
 
     /** The state of a scanned entry is about to change; {@link #afterChange} follows before any other call. */

@@ -25,7 +25,7 @@ public final class QueueHeapEstimator {
         if (groups != null) {
             bytes.accept(groups.spareBytes());
         }
-        for (PriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
                 bytes.accept(LANE);
                 lane.forEachChunk(

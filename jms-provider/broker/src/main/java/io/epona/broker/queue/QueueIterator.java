@@ -31,7 +31,7 @@ public final class QueueIterator {
      * Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change
      * between calls.
      */
-    public boolean next(ScanBudget budget) {
+    public boolean next(QueueScanBudget budget) {
         while (priority >= 0 && !budget.isSpent()) {
             budget.chargeEntry();
             if (!step()) {

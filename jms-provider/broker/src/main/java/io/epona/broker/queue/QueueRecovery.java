@@ -37,7 +37,7 @@ public final class QueueRecovery {
 
     /** Restores the delivery count and, unless 0, the redelivery time of a requeued message, if it is present. */
     public void restoreRequeued(long messageNumber, int deliveryCount, long dueMs) {
-        PriorityLane lane = queue.laneOf(messageNumber);
+        QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
             lane.foundChunk().restoreRequeued(lane.foundIndex(), deliveryCount, dueMs);
         }
@@ -45,7 +45,7 @@ public final class QueueRecovery {
 
     /** Removes the message with this number, if it is present. */
     public void removeNumber(long messageNumber) {
-        PriorityLane lane = queue.laneOf(messageNumber);
+        QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
             queue.removeEntry(lane.foundChunk(), lane.foundIndex());
         }
@@ -54,7 +54,7 @@ public final class QueueRecovery {
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
         System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
-        for (PriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
                 lane.moveTo(queue, queue.deadlines);
             }
@@ -70,7 +70,7 @@ public final class QueueRecovery {
         queue.shrinkIfIdle();
         recoveredCount = queue.messageCount;
         queue.delayedCount = 0;
-        for (PriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
                 queue.delayedCount += lane.rewind(nowMs);
             }

@@ -22,7 +22,7 @@ public record QueueStatistics(
     /** Event loop only. */
     public static QueueStatistics of(MessageQueue queue) {
         long oldest = 0;
-        for (PriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.lanes) {
             oldest = lane == null ? oldest : older(oldest, lane.oldestNumber());
         }
         return new QueueStatistics(

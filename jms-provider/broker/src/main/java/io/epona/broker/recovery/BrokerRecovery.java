@@ -1,6 +1,6 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
@@ -26,7 +26,7 @@ import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
-import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
@@ -34,18 +34,18 @@ import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.schedule.CronScheduleRegistry;
 import io.epona.broker.selector.MessageGroupReader;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.store.CheckpointSink;
+import io.epona.broker.store.CheckpointEffectSink;
 import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.EffectsFormat;
-import io.epona.broker.store.ExpectedLogStart;
-import io.epona.broker.store.PackedQueueEntries;
-import io.epona.broker.store.ProducerSequences;
-import io.epona.broker.store.UnsupportedFormatException;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.store.CheckpointQueueEntryCodec;
+import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.broker.store.UnsupportedJournalFormatException;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
-import io.epona.journal.RecordView;
-import io.epona.journal.RecoveryHandler;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalRecoveryHandler;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Arrays;
@@ -57,22 +57,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rebuilds the broker's state from the effects in the journal. */
-public final class BrokerRecovery implements RecoveryHandler {
+public final class BrokerRecovery implements JournalRecoveryHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerRecovery.class);
 
     private final DestinationRegistry destinations;
-    private final ProducerSequences producers;
-    private final MessagePublisher publisher;
-    private final BranchRecovery branches;
+    private final DuplicateSendDetector producers;
+    private final SentMessageRouter publisher;
+    private final XaBranchRecovery branches;
     private final LargeTransactionRecovery pending;
     private final CronScheduleRegistry schedules;
-    private final HistoryMetadata history;
-    private final EffectsFormat format;
+    private final MessageHistoryMetadata history;
+    private final EffectsSchemaVersions format;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder messageAdded = new MessageAddedDecoder();
     private final MessageRelocatedDecoder messageRelocated = new MessageRelocatedDecoder();
     private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
-    private final PackedQueueEntries packed = new PackedQueueEntries();
+    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
     private final NumbersGivenDecoder numbersGiven = new NumbersGivenDecoder();
     private final ProducerAdvancedDecoder producerAdvanced = new ProducerAdvancedDecoder();
     private final MessagesRemovedDecoder messagesRemoved = new MessagesRemovedDecoder();
@@ -96,7 +96,7 @@ public final class BrokerRecovery implements RecoveryHandler {
      */
     private final Int2ObjectHashMap<MessageQueue> unknownQueues = new Int2ObjectHashMap<>();
 
-    private final ExpectedLogStart logStart = new ExpectedLogStart();
+    private final ExpectedJournalStart logStart = new ExpectedJournalStart();
 
     private long checkpointPosition;
     private long checkpointLength;
@@ -110,13 +110,13 @@ public final class BrokerRecovery implements RecoveryHandler {
         history = state.history();
         format = state.effects().format();
         pending = new LargeTransactionRecovery(state.large(), publisher);
-        branches = new BranchRecovery(state.branches(), state.stores().memory(), publisher, pending);
+        branches = new XaBranchRecovery(state.branches(), state.stores().memory(), publisher, pending);
     }
 
     @Override
     public boolean onCheckpoint(CheckpointReader reader) {
         // A checkpoint's records have no log positions, so the first compaction rewrites them.
-        CheckpointSink.read(reader, (type, buffer, offset) -> applyOrFail(type, buffer, offset, 0));
+        CheckpointEffectSink.read(reader, (type, buffer, offset) -> applyOrFail(type, buffer, offset, 0));
         checkpointPosition = reader.position();
         checkpointLength = reader.length();
         return true;
@@ -132,14 +132,14 @@ public final class BrokerRecovery implements RecoveryHandler {
     }
 
     @Override
-    public void onRecord(RecordView view) {
+    public void onRecord(JournalRecordView view) {
         applyOrFail(view.type(), view.buffer(), view.offset(), view.position());
         logStart.onRecord(view);
     }
 
     @Override
     public void onEnd(JournalSegment oldest) throws JournalCorruptException {
-        LogStartCheck check = new LogStartCheck(oldest);
+        MissingOldSegmentsCheck check = new MissingOldSegmentsCheck(oldest);
         if (checkpointPosition == 0) {
             check.requireStart(logStart.position(), unknownQueues.values());
         } else {
@@ -149,7 +149,7 @@ public final class BrokerRecovery implements RecoveryHandler {
 
     /** Any failure to apply an effect prevents startup, with an error that identifies the effect. */
     private void applyOrFail(int type, DirectBuffer buffer, int offset, long position) {
-        UnsupportedFormatException.check(header.wrap(buffer, offset).version());
+        UnsupportedJournalFormatException.check(header.wrap(buffer, offset).version());
         try {
             apply(type, buffer, offset, position);
         } catch (RuntimeException e) {
@@ -223,7 +223,7 @@ public final class BrokerRecovery implements RecoveryHandler {
     private void applyOther(int type, DirectBuffer buffer, int offset, long position) {
         // A cluster node's replication progress is not part of the broker's state.
         boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
-                || type == ExpectedLogStart.TYPE
+                || type == ExpectedJournalStart.TYPE
                 || format.apply(type, buffer, offset, position)
                 || history.apply(type, buffer, offset)
                 || schedules.apply(type, buffer, offset, position)

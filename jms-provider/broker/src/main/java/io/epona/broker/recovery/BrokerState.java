@@ -1,21 +1,21 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.delivery.MessageStorage;
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SendTargetRegistry;
-import io.epona.broker.history.HistoryMetadata;
-import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.destination.SendDestinationRegistry;
+import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.schedule.CronScheduleRegistry;
-import io.epona.broker.store.DamageReports;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.PendingCorruptionReports;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.store.LogReferences;
-import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.transaction.LargeTransactionStore;
 import io.epona.broker.transaction.XaBranchStore;
 import io.epona.journal.Journal;
@@ -27,13 +27,13 @@ import org.agrona.concurrent.EpochClock;
 /** The broker's state apart from clients. It is stored in the journal and rebuilt by recovery. */
 public record BrokerState(
         MessageStorage stores,
-        ProducerSequences producers,
+        DuplicateSendDetector producers,
         DestinationRegistry destinations,
-        MessagePublisher publisher,
+        SentMessageRouter publisher,
         LargeTransactionStore large,
         XaBranchStore branches,
         CronScheduleRegistry schedules,
-        HistoryMetadata history) {
+        MessageHistoryMetadata history) {
     /**
      * Creates an empty state.
      *
@@ -41,25 +41,25 @@ public record BrokerState(
      * @param deadlines the timers for messages
      */
     public static BrokerState empty(
-            CoreSettings settings,
-            DestinationPolicies policies,
-            ChunkDeadlineHeap deadlines,
+            BrokerCoreSettings settings,
+            DestinationPolicyResolver policies,
+            QueueChunkDeadlineHeap deadlines,
             Consumer<MessageQueue> onWork,
             EpochClock clock) {
-        EffectWriter effects = new EffectWriter(settings.durability());
+        JournalEffectWriter effects = new JournalEffectWriter(settings.durability());
         InMemoryMessageStore memory = new InMemoryMessageStore(settings.limits().memory());
-        LogReferences references = new LogReferences();
+        JournalReferenceCounts references = new JournalReferenceCounts();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
-        SendTargetRegistry targets = new SendTargetRegistry(policies, clock);
+        SendDestinationRegistry targets = new SendDestinationRegistry(policies, clock);
         DestinationRegistry destinations =
                 new DestinationRegistry(effects, onWork, deadlines, policies, targets, isAutoCreated);
-        MessagePublisher publisher =
-                new MessagePublisher(destinations, effects, memory, references, settings.isDurable(), clock);
-        HistoryMetadata history = new HistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
+        SentMessageRouter publisher =
+                new SentMessageRouter(destinations, effects, memory, references, settings.isDurable(), clock);
+        MessageHistoryMetadata history = new MessageHistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
-                new MessageStorage(effects, references, memory, new DamageReports()),
-                new ProducerSequences(),
+                new MessageStorage(effects, references, memory, new PendingCorruptionReports()),
+                new DuplicateSendDetector(),
                 destinations,
                 publisher,
                 large,
@@ -84,7 +84,7 @@ public record BrokerState(
         large.retainAll();
     }
 
-    public EffectWriter effects() {
+    public JournalEffectWriter effects() {
         return stores.effects();
     }
 

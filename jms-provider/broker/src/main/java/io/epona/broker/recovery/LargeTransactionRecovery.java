@@ -1,6 +1,6 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
@@ -11,7 +11,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.selector.MessageGroupReader;
-import io.epona.broker.store.PackedQueueEntries;
+import io.epona.broker.store.CheckpointQueueEntryCodec;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import io.epona.broker.transaction.LargeTransactionIterator;
@@ -27,18 +27,18 @@ import org.agrona.DirectBuffer;
 /** Restores large transactions from the effects in the journal: open ones, and the messages of committed ones. */
 public final class LargeTransactionRecovery {
     private final LargeTransactionStore large;
-    private final MessagePublisher publisher;
+    private final SentMessageRouter publisher;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final PendingAddedDecoder added = new PendingAddedDecoder();
     private final PendingIndexedDecoder indexed = new PendingIndexedDecoder();
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
-    private final PackedQueueEntries packed = new PackedQueueEntries();
+    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
     private final EncodedMessage message = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
 
-    public LargeTransactionRecovery(LargeTransactionStore large, MessagePublisher publisher) {
+    public LargeTransactionRecovery(LargeTransactionStore large, SentMessageRouter publisher) {
         this.large = large;
         this.publisher = publisher;
     }

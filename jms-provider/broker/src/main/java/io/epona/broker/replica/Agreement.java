@@ -54,7 +54,7 @@ public interface Agreement extends AutoCloseable {
      *
      * @return false if the implementation does not support a resync
      */
-    default boolean resync(ResyncException cause) {
+    default boolean resync(NodeResyncRequiredException cause) {
         return false;
     }
 
@@ -80,7 +80,7 @@ public interface Agreement extends AutoCloseable {
         /**
          * A new term begins. All batches committed in earlier terms have been delivered.
          *
-         * @throws ResyncException if this node was elected but its journal is not fit to lead
+         * @throws NodeResyncRequiredException if this node was elected but its journal is not fit to lead
          */
         void onTerm(long term, boolean isLeader);
 
@@ -89,7 +89,7 @@ public interface Agreement extends AutoCloseable {
          *
          * @param batch valid until this method returns
          * @param logPosition the Raft log position after the batch
-         * @throws ResyncException if the batch does not continue this node's journal
+         * @throws NodeResyncRequiredException if the batch does not continue this node's journal
          */
         void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition);
 
@@ -110,10 +110,10 @@ public interface Agreement extends AutoCloseable {
          *
          * @throws IOException if the journal is not open
          */
-        PinnedJournal pinJournal() throws IOException;
+        ResyncPinnedJournal pinJournal() throws IOException;
 
         /** The last batch in the journal; on a leader, the last that it has proposed. Any thread; never blocks. */
-        JournalHead head();
+        LastCommittedJournalBatch head();
 
         /** The rate limit of the background scrub of this node's files, in bytes per second; 0 disables it. */
         long scrubRate();

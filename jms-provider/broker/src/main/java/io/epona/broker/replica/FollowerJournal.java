@@ -1,11 +1,11 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.ExpectedLogStart;
-import io.epona.broker.store.JournalSink;
-import io.epona.broker.store.UnsupportedFormatException;
+import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.store.JournalEffectSink;
+import io.epona.broker.store.UnsupportedJournalFormatException;
 import io.epona.journal.DurabilityLevel;
-import io.epona.journal.RecordView;
-import io.epona.journal.RecoveryHandler;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,18 +22,18 @@ final class FollowerJournal {
 
     private final Path directory;
     private final SegmentJournal files;
-    private final RecoveryHandler broker;
+    private final JournalRecoveryHandler broker;
     private final ReplicationProgress progress;
     private final ClusterClock clock;
-    private final IncomingBatch batch = new IncomingBatch();
-    private final RecordView view = new RecordView();
-    private final UncommittedTail tail;
+    private final ReplicationBatchReader batch = new ReplicationBatchReader();
+    private final JournalRecordView view = new JournalRecordView();
+    private final UncommittedJournalTail tail;
 
     /** @param clock receives the leader's timestamps */
     FollowerJournal(
             Path directory,
             SegmentJournal files,
-            RecoveryHandler broker,
+            JournalRecoveryHandler broker,
             ReplicationProgress progress,
             ClusterClock clock) {
         this.directory = directory;
@@ -41,7 +41,7 @@ final class FollowerJournal {
         this.broker = broker;
         this.progress = progress;
         this.clock = clock;
-        tail = new UncommittedTail(files, progress.tailStart());
+        tail = new UncommittedJournalTail(files, progress.tailStart());
     }
 
     SegmentJournal files() {
@@ -59,49 +59,49 @@ final class FollowerJournal {
     }
 
     /** Any thread, also after this node has become the leader. */
-    PinnedJournal pin() throws IOException {
-        return PinnedJournal.of(directory, files);
+    ResyncPinnedJournal pin() throws IOException {
+        return ResyncPinnedJournal.of(directory, files);
     }
 
     /**
      * This node is elected, so it has applied all that was committed.
      *
-     * @throws ResyncException if its journal has more than that
+     * @throws NodeResyncRequiredException if its journal has more than that
      */
     void requireCommitted() {
         if (progress.isCheckpointForeign()) {
-            throw new ResyncException(ResyncReason.DIVERGED, "journal was last used by a single broker");
+            throw new NodeResyncRequiredException(NodeResyncReason.DIVERGED, "journal was last used by a single broker");
         }
         tail.requireEmpty();
     }
 
     /** Checks that a batch continues this journal, and moves to its first effect. */
-    private JournalHead follow(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
+    private LastCommittedJournalBatch follow(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (!tail.isEmpty()) {
             batch.wrap(buffer, offset, length);
             tail.match(batch);
         }
         requireCommitted();
         batch.wrap(buffer, offset, length);
-        BatchLink link = batch.readLink();
-        JournalHead own = progress.head();
+        ReplicationBatchHeader link = batch.readLink();
+        LastCommittedJournalBatch own = progress.head();
         boolean isContinued = link == null
                 ? own.clusterId() == 0
                 : link.previousHash() == own.hash() && (own.clusterId() == 0 || own.clusterId() == link.clusterId());
         if (!isContinued) {
-            throw new ResyncException(
-                    ResyncReason.DIVERGED,
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
                     "journal has another history than the leader's: lastBatch=" + own.batchId() + " nextBatch="
                             + batchId);
         }
-        return new JournalHead(
+        return new LastCommittedJournalBatch(
                 batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
     }
 
     /**
      * Applies the next committed batch.
      *
-     * @throws ResyncException if it does not continue this journal; then nothing of it is applied
+     * @throws NodeResyncRequiredException if it does not continue this journal; then nothing of it is applied
      */
     void onBatch(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (batchId.compareTo(progress.batchId()) <= 0) {
@@ -111,13 +111,13 @@ final class FollowerJournal {
         while (files.isSaturated()) {
             LockSupport.parkNanos(PAUSE_NS);
         }
-        JournalHead head = follow(batchId, buffer, offset, length, logPosition);
+        LastCommittedJournalBatch head = follow(batchId, buffer, offset, length, logPosition);
         clock.onLeaderTime(batch.timeMs());
         while (batch.next()) {
             // Before the record is stored, so that the journal stays one that this release opens.
-            UnsupportedFormatException.check(batch.version());
+            UnsupportedJournalFormatException.check(batch.version());
             progress.onVersion(batch.version());
-            if (batch.type() == ExpectedLogStart.TYPE) {
+            if (batch.type() == ExpectedJournalStart.TYPE) {
                 // The leader's positions mean nothing in this node's log.
                 continue;
             }
@@ -129,9 +129,9 @@ final class FollowerJournal {
         // The leader has already copied the live records of that range to the end of the log.
         long unneeded = progress.marks().takeUpTo(batch.dropped());
         if (unneeded >= 0) {
-            ExpectedLogStart.write(files, progress.effectsVersion(), unneeded);
+            ExpectedJournalStart.write(files, progress.effectsVersion(), unneeded);
         }
-        progress.complete(new JournalSink(files), head);
+        progress.complete(new JournalEffectSink(files), head);
         files.flush(DurabilityLevel.OS);
         if (unneeded >= 0) {
             files.dropBefore(unneeded);

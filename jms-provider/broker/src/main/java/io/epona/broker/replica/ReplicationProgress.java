@@ -1,38 +1,38 @@
 package io.epona.broker.replica;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.store.CheckpointSink;
+import io.epona.broker.store.CheckpointEffectSink;
 import io.epona.broker.store.EffectSink;
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.journal.CheckpointBlock;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
-import io.epona.journal.RecordView;
-import io.epona.journal.RecoveryHandler;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalRecoveryHandler;
 
 /**
  * Tracks how far a node's journal has applied the Raft log. During recovery it consumes the replication records and
  * passes the others on to the broker.
  */
-final class ReplicationProgress implements RecoveryHandler {
-    private final RecoveryHandler broker;
-    private final BatchCommitRecord agreed = new BatchCommitRecord();
+final class ReplicationProgress implements JournalRecoveryHandler {
+    private final JournalRecoveryHandler broker;
+    private final ReplicationBatchCommitRecord agreed = new ReplicationBatchCommitRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final BatchPositionIndex marks;
-    private volatile JournalHead head = JournalHead.START;
+    private final ReplicationBatchIndex marks;
+    private volatile LastCommittedJournalBatch head = LastCommittedJournalBatch.START;
     private long tailStart = -1;
     private boolean isCheckpointForeign;
-    private volatile int effectsVersion = EffectsFormat.BASELINE;
+    private volatile int effectsVersion = EffectsSchemaVersions.BASELINE;
 
-    ReplicationProgress(RecoveryHandler broker, BatchPositionIndex marks) {
+    ReplicationProgress(JournalRecoveryHandler broker, ReplicationBatchIndex marks) {
         this.broker = broker;
         this.marks = marks;
     }
 
     /** Any thread. */
-    JournalHead head() {
+    LastCommittedJournalBatch head() {
         return head;
     }
 
@@ -66,27 +66,27 @@ final class ReplicationProgress implements RecoveryHandler {
         }
     }
 
-    BatchPositionIndex marks() {
+    ReplicationBatchIndex marks() {
         return marks;
     }
 
     /** Appends the commit record after the last record of a batch. */
-    void complete(EffectSink files, JournalHead newHead) {
+    void complete(EffectSink files, LastCommittedJournalBatch newHead) {
         head = newHead;
         marks.add(newHead.batchId(), agreed.write(files, newHead));
     }
 
     /** Writes the commit record to a checkpoint, because recovery does not read the log before it. */
     void complete(CheckpointWriter checkpoint) {
-        CheckpointSink sink = new CheckpointSink(checkpoint);
+        CheckpointEffectSink sink = new CheckpointEffectSink(checkpoint);
         agreed.write(sink, head);
         sink.flush();
     }
 
     @Override
-    public void onRecord(RecordView view) {
+    public void onRecord(JournalRecordView view) {
         onVersion(view.version());
-        if (view.type() == BatchCommitRecord.TYPE) {
+        if (view.type() == ReplicationBatchCommitRecord.TYPE) {
             head = agreed.read(view.buffer(), view.offset());
             marks.add(head.batchId(), view.position());
             tailStart = -1;
@@ -110,9 +110,9 @@ final class ReplicationProgress implements RecoveryHandler {
             public boolean next(CheckpointBlock block) {
                 boolean isThere = reader.next(block);
                 if (isThere) {
-                    CheckpointSink.read(block, (type, buffer, offset) -> {
+                    CheckpointEffectSink.read(block, (type, buffer, offset) -> {
                         onVersion(header.wrap(buffer, offset).version());
-                        if (type == BatchCommitRecord.TYPE) {
+                        if (type == ReplicationBatchCommitRecord.TYPE) {
                             head = agreed.read(buffer, offset);
                             isCheckpointForeign = false;
                         }

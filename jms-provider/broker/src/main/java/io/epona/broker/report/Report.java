@@ -1,6 +1,6 @@
 package io.epona.broker.report;
 
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import java.util.List;
 
 /**
@@ -26,7 +26,7 @@ public interface Report {
      *
      * @param about the subject to report on; empty for everything
      * @param after the {@linkplain ReportPageBuilder#continueAfter cursor} of the previous page; 0 for the first
-     * @throws RejectedException if the subject does not exist
+     * @throws RequestRejectedException if the subject does not exist
      */
-    void fill(ReportPageBuilder page, String about, long after) throws RejectedException;
+    void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException;
 }

@@ -1,6 +1,6 @@
 package io.epona.broker.report;
 
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 
@@ -19,5 +19,5 @@ public interface ReportAuthorizer {
     boolean mayTrace(PermissionScope destination);
 
     /** Rejects the request if the client lacks the permission. */
-    void require(Permission right, PermissionScope scope) throws RejectedException;
+    void require(Permission right, PermissionScope scope) throws RequestRejectedException;
 }

@@ -17,7 +17,7 @@ public final class GroupCommitDelay {
 
     private static final int MAX_SKIPPED = 63;
 
-    private final PendingConfirmations confirmations;
+    private final ResponsesAwaitingDurability confirmations;
     private final BrokerEventLoop loop;
     private long respondedNs;
     private long startNs;
@@ -27,7 +27,7 @@ public final class GroupCommitDelay {
     /** The current backoff: the number of opportunities skipped after the last futile delay. */
     private int skipped;
 
-    public GroupCommitDelay(PendingConfirmations confirmations, BrokerEventLoop loop) {
+    public GroupCommitDelay(ResponsesAwaitingDurability confirmations, BrokerEventLoop loop) {
         this.confirmations = confirmations;
         this.loop = loop;
     }

@@ -103,7 +103,7 @@ public final class HeapBudget {
     }
 
     /** Charges bytes, or rejects the request with {@link ErrorCode#RESOURCES_EXHAUSTED}. */
-    public void charge(Use use, long bytes) throws RejectedException {
+    public void charge(Use use, long bytes) throws RequestRejectedException {
         if (!tryCharge(use, bytes)) {
             throw reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
         }
@@ -142,9 +142,9 @@ public final class HeapBudget {
     }
 
     /** Counts a rejection and returns the exception that describes it. */
-    public RejectedException reject(ErrorCode code, long bytes) {
+    public RequestRejectedException reject(ErrorCode code, long bytes) {
         rejectionCount++;
-        return new RejectedException(
+        return new RequestRejectedException(
                 code,
                 "heap budget is exhausted, consume messages, close clients or delete destinations: usedBytes="
                         + estimate() + " neededBytes=" + bytes + " budget=" + limit + " setting=limits.heap");

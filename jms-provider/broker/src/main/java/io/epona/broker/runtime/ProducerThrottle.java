@@ -1,6 +1,6 @@
 package io.epona.broker.runtime;
 
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
@@ -35,7 +35,7 @@ public final class ProducerThrottle {
     private final HeapBudget heap;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
-    public ProducerThrottle(Journal journal, InMemoryMessageStore memory, CoreSettings settings, EpochClock clock) {
+    public ProducerThrottle(Journal journal, InMemoryMessageStore memory, BrokerCoreSettings settings, EpochClock clock) {
         this.journal = journal;
         this.memory = memory;
         this.canSpill = settings.isDurable();
@@ -75,10 +75,10 @@ public final class ProducerThrottle {
     }
 
     /** Rejects a message that needs a segment of its own if the disk has no room for one. */
-    public void checkRoomFor(StoredMessage message, int queueCount) throws RejectedException {
+    public void checkRoomFor(StoredMessage message, int queueCount) throws RequestRejectedException {
         long length = message.length() + RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount;
         if (!hasRoomFor(length)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "no room for the message: length=" + length + " " + describeSpace());
         }
     }

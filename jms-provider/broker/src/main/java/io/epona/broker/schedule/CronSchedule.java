@@ -1,6 +1,6 @@
 package io.epona.broker.schedule;
 
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import java.util.Map;
 
 /**
@@ -25,9 +25,9 @@ public record CronSchedule(
 
     /** The schedule's charge against the heap budget. */
     public long heapBytes() {
-        long bytes = HeapSizes.SCHEDULE + HeapSizes.ofName(name + destination) + (long) Character.BYTES * body.length();
+        long bytes = ObjectSizeEstimates.SCHEDULE + ObjectSizeEstimates.ofName(name + destination) + (long) Character.BYTES * body.length();
         for (Map.Entry<String, String> property : properties.entrySet()) {
-            bytes += HeapSizes.ENTRY + HeapSizes.ofName(property.getKey()) + HeapSizes.ofName(property.getValue());
+            bytes += ObjectSizeEstimates.ENTRY + ObjectSizeEstimates.ofName(property.getKey()) + ObjectSizeEstimates.ofName(property.getValue());
         }
         return bytes;
     }

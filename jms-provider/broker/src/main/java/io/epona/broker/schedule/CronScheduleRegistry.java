@@ -4,9 +4,9 @@ import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.store.ScheduleEffects;
+import io.epona.broker.store.CronScheduleRecordEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -48,8 +48,8 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     /** Adds a schedule, and journals it with its initial producer sequence. */
-    void add(CronSchedule schedule, EffectWriter effects, long sequence) {
-        new ScheduleEffects(effects).created(fields(schedule), false);
+    void add(CronSchedule schedule, JournalEffectWriter effects, long sequence) {
+        new CronScheduleRecordEncoder(effects).created(fields(schedule), false);
         effects.transactionCommitted(schedule.number(), sequence);
         put(schedule, effects.lastPosition());
     }
@@ -61,9 +61,9 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     /** Removes a schedule, and journals the removal. */
-    void remove(CronSchedule schedule, EffectWriter effects) {
+    void remove(CronSchedule schedule, JournalEffectWriter effects) {
         remove(schedule.number());
-        new ScheduleEffects(effects).deleted(schedule.number());
+        new CronScheduleRecordEncoder(effects).deleted(schedule.number());
     }
 
     private void remove(long number) {
@@ -130,8 +130,8 @@ public final class CronScheduleRegistry implements JournaledState {
                 new String(body, StandardCharsets.UTF_8));
     }
 
-    private static ScheduleEffects.ScheduleFields fields(CronSchedule schedule) {
-        return new ScheduleEffects.ScheduleFields(
+    private static CronScheduleRecordEncoder.ScheduleFields fields(CronSchedule schedule) {
+        return new CronScheduleRecordEncoder.ScheduleFields(
                 schedule.number(),
                 schedule.isForQueue(),
                 schedule.name(),
@@ -143,19 +143,19 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     @Override
-    public List<Consumer<EffectWriter>> checkpointSteps() {
-        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         byName.values()
                 .forEach(schedule -> statements.add(to -> {
                     if (byName.get(schedule.name()) == schedule) {
-                        new ScheduleEffects(to).created(fields(schedule), true);
+                        new CronScheduleRecordEncoder(to).created(fields(schedule), true);
                     }
                 }));
         return statements;
     }
 
     @Override
-    public boolean rewriteBefore(long position, EffectWriter effects, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         long left = limit;
         for (CronSchedule schedule : byName.values()) {
             if (recordedAt.get(schedule.name()) < position) {
@@ -163,7 +163,7 @@ public final class CronScheduleRegistry implements JournaledState {
                     return false;
                 }
                 left -= 1 + length(schedule) / LENGTH_AS_ONE;
-                new ScheduleEffects(effects).created(fields(schedule), true);
+                new CronScheduleRecordEncoder(effects).created(fields(schedule), true);
                 recordedAt.put(schedule.name(), effects.lastPosition());
             }
         }

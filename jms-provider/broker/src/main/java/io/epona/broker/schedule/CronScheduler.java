@@ -1,20 +1,20 @@
 package io.epona.broker.schedule;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.BrokerMessageEncoder;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.ProducerSequence;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.BrokerGeneratedMessageEncoder;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ public final class CronScheduler {
     private final ProducerThrottle throttle;
     private final EpochClock clock;
     private final CronSchedulerContext state;
-    private final BrokerMessageEncoder message = new BrokerMessageEncoder();
+    private final BrokerGeneratedMessageEncoder message = new BrokerGeneratedMessageEncoder();
     /** When each schedule is due next, by its number. */
     private final Map<Long, Long> nextMs = new HashMap<>();
 
@@ -57,10 +57,10 @@ public final class CronScheduler {
     /** The broker state that sending scheduled messages needs. */
     public record CronSchedulerContext(
             CronScheduleRegistry schedules,
-            ProducerSequences producers,
+            DuplicateSendDetector producers,
             DestinationRegistry destinations,
-            MessagePublisher publisher,
-            EffectWriter effects) {}
+            SentMessageRouter publisher,
+            JournalEffectWriter effects) {}
 
     public CronScheduler(
             BrokerEventLoop loop, ProducerThrottle throttle, EpochClock clock, CronSchedulerContext state) {
@@ -183,9 +183,9 @@ public final class CronScheduler {
     private boolean trySend(CronSchedule schedule, long dueMs, long nowMs) {
         try {
             if (throttle.isDiskFull()) {
-                throw new RejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            SendTarget target = state.destinations()
+            SendDestination target = state.destinations()
                     .target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
             DestinationSendGate intake = target.sendGate();
             if (intake != null && !intake.isOpen()) {
@@ -195,10 +195,10 @@ public final class CronScheduler {
             throttle.heap()
                     .charge(
                             HeapBudget.Use.STORAGE,
-                            (long) HeapSizes.ENTRY * target.queues().size());
+                            (long) ObjectSizeEstimates.ENTRY * target.queues().size());
             send(schedule, target, dueMs, nowMs);
             return true;
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             postpone(schedule, null, e.getMessage());
             return false;
         }
@@ -219,17 +219,17 @@ public final class CronScheduler {
         }
     }
 
-    private static BrokerMessageEncoder.MessageContent fields(CronSchedule schedule, long dueMs) {
+    private static BrokerGeneratedMessageEncoder.MessageContent fields(CronSchedule schedule, long dueMs) {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put("JMS_Epona_Schedule", schedule.name());
         properties.put("JMS_Epona_DueTime", dueMs);
         properties.putAll(schedule.properties());
         String id = "ID:" + Long.toHexString(schedule.number()) + "-" + dueMs;
-        return new BrokerMessageEncoder.MessageContent(
+        return new BrokerGeneratedMessageEncoder.MessageContent(
                 schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
     }
 
-    private void send(CronSchedule schedule, SendTarget target, long dueMs, long nowMs) throws RejectedException {
+    private void send(CronSchedule schedule, SendDestination target, long dueMs, long nowMs) throws RequestRejectedException {
         // Earlier versions stored schedules without this check.
         ScheduleSizeValidator.check(schedule.properties(), schedule.body());
         StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);

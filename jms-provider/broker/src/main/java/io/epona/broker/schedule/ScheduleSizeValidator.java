@@ -1,6 +1,6 @@
 package io.epona.broker.schedule;
 
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ public final class ScheduleSizeValidator {
     private ScheduleSizeValidator() {}
 
     /** Measures text as it will be encoded: malformed UTF-8 in a frame has tripled in length by now. */
-    public static void check(Map<String, String> properties, String body) throws RejectedException {
+    public static void check(Map<String, String> properties, String body) throws RequestRejectedException {
         require("schedule has too many properties: count=", properties.size(), MAX_PROPERTIES);
         long length = length(body);
         for (Map.Entry<String, String> property : properties.entrySet()) {
@@ -34,9 +34,9 @@ public final class ScheduleSizeValidator {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static void require(String problem, long value, int limit) throws RejectedException {
+    private static void require(String problem, long value, int limit) throws RequestRejectedException {
         if (value > limit) {
-            throw new RejectedException(ErrorCode.MESSAGE_TOO_LONG, problem + value + " limit=" + limit);
+            throw new RequestRejectedException(ErrorCode.MESSAGE_TOO_LONG, problem + value + " limit=" + limit);
         }
     }
 }

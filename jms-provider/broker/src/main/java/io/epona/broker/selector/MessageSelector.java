@@ -54,7 +54,7 @@ public final class MessageSelector {
      *
      * @param isUseful whether the caller can use conditions on a field
      */
-    public List<List<FieldEquality>> requiredEqualities(Predicate<String> isUseful) {
+    public List<List<SelectorEqualityCondition>> requiredEqualities(Predicate<String> isUseful) {
         return condition.requiredEqualities(isUseful);
     }
 

@@ -11,7 +11,7 @@ interface SelectorExpression {
     SelectorStaticType type();
 
     /** As {@link MessageSelector#requiredEqualities}. */
-    default List<List<FieldEquality>> requiredEqualities(Predicate<String> isUseful) {
+    default List<List<SelectorEqualityCondition>> requiredEqualities(Predicate<String> isUseful) {
         return List.of();
     }
 }

@@ -7,9 +7,9 @@ import org.agrona.DirectBuffer;
 /** Lazily decodes the header fields and properties that a selector refers to. The body is never read. */
 final class SelectorFieldReader {
     private static final SelectorValue PERSISTENT =
-            LiteralExpression.text("PERSISTENT").value();
+            SelectorLiteralExpression.text("PERSISTENT").value();
     private static final SelectorValue NON_PERSISTENT =
-            LiteralExpression.text("NON_PERSISTENT").value();
+            SelectorLiteralExpression.text("NON_PERSISTENT").value();
 
     private final EncodedMessage message = new EncodedMessage();
     private final NamedPropertyDecoder properties;

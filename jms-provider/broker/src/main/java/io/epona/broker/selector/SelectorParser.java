@@ -25,7 +25,7 @@ final class SelectorParser {
     static final int NESTING_LIMIT = 200;
 
     private final SelectorLexer lexer;
-    private final Map<String, FieldReference> properties = new LinkedHashMap<>();
+    private final Map<String, SelectorFieldReference> properties = new LinkedHashMap<>();
     private SelectorToken token;
     private int nesting;
 
@@ -110,7 +110,7 @@ final class SelectorParser {
             require(operand, SelectorStaticType.BOOLEAN, first);
             operands.add(operand);
         }
-        return LogicalExpression.or(operands);
+        return SelectorLogicalExpression.or(operands);
     }
 
     private SelectorExpression and() throws SelectorSyntaxException {
@@ -127,7 +127,7 @@ final class SelectorParser {
             require(operand, SelectorStaticType.BOOLEAN, first);
             operands.add(operand);
         }
-        return LogicalExpression.and(operands);
+        return SelectorLogicalExpression.and(operands);
     }
 
     private SelectorExpression not() throws SelectorSyntaxException {
@@ -139,22 +139,22 @@ final class SelectorParser {
         SelectorExpression operand = not();
         require(operand, SelectorStaticType.BOOLEAN, first);
         nesting--;
-        return new NotExpression(operand);
+        return new SelectorNotExpression(operand);
     }
 
     private SelectorExpression comparison() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression left = sum();
-        ComparisonOperator operator =
-                token.kind() == SelectorTokenKind.SYMBOL ? ComparisonOperator.of(token.text()) : null;
+        SelectorComparisonOperator operator =
+                token.kind() == SelectorTokenKind.SYMBOL ? SelectorComparisonOperator.of(token.text()) : null;
         if (operator != null) {
             advance();
             return compare(operator, left, first);
         } else if (skipKeyword("IS")) {
             boolean isNegated = skipKeyword("NOT");
             requireKeyword("NULL");
-            IsNullExpression isNull = new IsNullExpression(requireField(left, first));
-            return isNegated ? new NotExpression(isNull) : isNull;
+            SelectorIsNullExpression isNull = new SelectorIsNullExpression(requireField(left, first));
+            return isNegated ? new SelectorNotExpression(isNull) : isNull;
         }
         boolean isNegated = skipKeyword("NOT");
         if (skipKeyword("BETWEEN")) {
@@ -169,26 +169,26 @@ final class SelectorParser {
         return left;
     }
 
-    private static FieldReference requireField(SelectorExpression expression, SelectorToken first)
+    private static SelectorFieldReference requireField(SelectorExpression expression, SelectorToken first)
             throws SelectorSyntaxException {
-        if (expression instanceof FieldReference field) {
+        if (expression instanceof SelectorFieldReference field) {
             return field;
         }
         throw new SelectorSyntaxException(first.position(), "expected=an identifier found=an expression");
     }
 
-    private SelectorExpression compare(ComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
+    private SelectorExpression compare(SelectorComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
             throws SelectorSyntaxException {
         SelectorToken rightFirst = token;
         SelectorExpression right = sum();
         if (operator.isOrder()) {
             require(left, SelectorStaticType.NUMBER, leftFirst);
             require(right, SelectorStaticType.NUMBER, rightFirst);
-        } else if (left instanceof LiteralExpression && right instanceof LiteralExpression) {
+        } else if (left instanceof SelectorLiteralExpression && right instanceof SelectorLiteralExpression) {
             // Comparing literals of unlike types can never be true, so it is reported as an error.
             require(right, left.type(), rightFirst);
         }
-        return new ComparisonExpression(operator, left, right);
+        return new SelectorComparisonExpression(operator, left, right);
     }
 
     private SelectorExpression between(SelectorExpression value, SelectorToken first, boolean isNegated)
@@ -202,27 +202,27 @@ final class SelectorParser {
         SelectorExpression high = sum();
         require(high, SelectorStaticType.NUMBER, highFirst);
         return isNegated
-                ? LogicalExpression.or(List.of(
-                        new ComparisonExpression(ComparisonOperator.LESS, value, low),
-                        new ComparisonExpression(ComparisonOperator.GREATER, value, high)))
-                : LogicalExpression.and(List.of(
-                        new ComparisonExpression(ComparisonOperator.GREATER_OR_EQUAL, value, low),
-                        new ComparisonExpression(ComparisonOperator.LESS_OR_EQUAL, value, high)));
+                ? SelectorLogicalExpression.or(List.of(
+                        new SelectorComparisonExpression(SelectorComparisonOperator.LESS, value, low),
+                        new SelectorComparisonExpression(SelectorComparisonOperator.GREATER, value, high)))
+                : SelectorLogicalExpression.and(List.of(
+                        new SelectorComparisonExpression(SelectorComparisonOperator.GREATER_OR_EQUAL, value, low),
+                        new SelectorComparisonExpression(SelectorComparisonOperator.LESS_OR_EQUAL, value, high)));
     }
 
-    private InExpression in(FieldReference field, boolean isNegated) throws SelectorSyntaxException {
+    private SelectorInExpression in(SelectorFieldReference field, boolean isNegated) throws SelectorSyntaxException {
         requireSymbol("(");
-        List<LiteralExpression> texts = new ArrayList<>();
-        texts.add(LiteralExpression.text(requireText().text()));
+        List<SelectorLiteralExpression> texts = new ArrayList<>();
+        texts.add(SelectorLiteralExpression.text(requireText().text()));
         while (token.isSymbol(",")) {
             advance();
-            texts.add(LiteralExpression.text(requireText().text()));
+            texts.add(SelectorLiteralExpression.text(requireText().text()));
         }
         if (!token.isSymbol(")")) {
             throw expected(", or )");
         }
         advance();
-        return new InExpression(field, texts, isNegated);
+        return new SelectorInExpression(field, texts, isNegated);
     }
 
     private SelectorToken requireText() throws SelectorSyntaxException {
@@ -232,7 +232,7 @@ final class SelectorParser {
         return advance();
     }
 
-    private LikeExpression like(FieldReference field, boolean isNegated) throws SelectorSyntaxException {
+    private SelectorLikeExpression like(SelectorFieldReference field, boolean isNegated) throws SelectorSyntaxException {
         SelectorToken pattern = requireText();
         int escape = -1;
         if (skipKeyword("ESCAPE")) {
@@ -242,54 +242,54 @@ final class SelectorParser {
             }
             escape = character.text().codePointAt(0);
         }
-        LikePattern compiled = LikePattern.of(pattern.text(), escape);
+        SelectorLikePattern compiled = SelectorLikePattern.of(pattern.text(), escape);
         if (compiled == null) {
             throw new SelectorSyntaxException(pattern.position(), "pattern ends with its escape character");
         }
-        return new LikeExpression(field, compiled, isNegated);
+        return new SelectorLikeExpression(field, compiled, isNegated);
     }
 
     private SelectorExpression sum() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression operand = product();
-        ArithmeticOperator operator = arithmeticOperator(true);
+        SelectorArithmeticOperator operator = arithmeticOperator(true);
         if (operator == null) {
             return operand;
         }
         require(operand, SelectorStaticType.NUMBER, first);
-        List<ArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
+        List<SelectorArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
         for (; operator != null; operator = arithmeticOperator(true)) {
             advance();
             SelectorToken next = token;
             SelectorExpression right = product();
             require(right, SelectorStaticType.NUMBER, next);
-            steps.add(new ArithmeticExpression.ArithmeticStep(operator, right));
+            steps.add(new SelectorArithmeticExpression.ArithmeticStep(operator, right));
         }
-        return new ArithmeticExpression(operand, steps);
+        return new SelectorArithmeticExpression(operand, steps);
     }
 
     private SelectorExpression product() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression operand = factor();
-        ArithmeticOperator operator = arithmeticOperator(false);
+        SelectorArithmeticOperator operator = arithmeticOperator(false);
         if (operator == null) {
             return operand;
         }
         require(operand, SelectorStaticType.NUMBER, first);
-        List<ArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
+        List<SelectorArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
         for (; operator != null; operator = arithmeticOperator(false)) {
             advance();
             SelectorToken next = token;
             SelectorExpression right = factor();
             require(right, SelectorStaticType.NUMBER, next);
-            steps.add(new ArithmeticExpression.ArithmeticStep(operator, right));
+            steps.add(new SelectorArithmeticExpression.ArithmeticStep(operator, right));
         }
-        return new ArithmeticExpression(operand, steps);
+        return new SelectorArithmeticExpression(operand, steps);
     }
 
-    private ArithmeticOperator arithmeticOperator(boolean isAdditive) {
-        ArithmeticOperator operator =
-                token.kind() == SelectorTokenKind.SYMBOL ? ArithmeticOperator.of(token.text()) : null;
+    private SelectorArithmeticOperator arithmeticOperator(boolean isAdditive) {
+        SelectorArithmeticOperator operator =
+                token.kind() == SelectorTokenKind.SYMBOL ? SelectorArithmeticOperator.of(token.text()) : null;
         return operator != null && operator.isAdditive() == isAdditive ? operator : null;
     }
 
@@ -303,11 +303,11 @@ final class SelectorParser {
             nesting--;
             return inner;
         } else if (token.isKeyword("TRUE") || token.isKeyword("FALSE")) {
-            return LiteralExpression.truth(advance().text().equals("TRUE"));
+            return SelectorLiteralExpression.truth(advance().text().equals("TRUE"));
         }
         return switch (token.kind()) {
             case NUMBER -> number(advance(), false);
-            case TEXT -> LiteralExpression.text(advance().text());
+            case TEXT -> SelectorLiteralExpression.text(advance().text());
             case IDENTIFIER -> field(advance());
             default -> throw expected("a value");
         };
@@ -325,29 +325,29 @@ final class SelectorParser {
         SelectorExpression operand = factor();
         require(operand, SelectorStaticType.NUMBER, first);
         nesting--;
-        return new UnarySignExpression(isNegative, operand);
+        return new SelectorSignExpression(isNegative, operand);
     }
 
-    private static LiteralExpression number(SelectorToken digits, boolean isNegative) throws SelectorSyntaxException {
+    private static SelectorLiteralExpression number(SelectorToken digits, boolean isNegative) throws SelectorSyntaxException {
         try {
-            return LiteralExpression.number(digits.text(), isNegative);
+            return SelectorLiteralExpression.number(digits.text(), isNegative);
         } catch (NumberFormatException e) {
             throw new SelectorSyntaxException(digits.position(), "number is malformed or too large");
         }
     }
 
-    private FieldReference field(SelectorToken identifier) throws SelectorSyntaxException {
+    private SelectorFieldReference field(SelectorToken identifier) throws SelectorSyntaxException {
         String name = identifier.text();
         SelectorHeaderField header = SelectorHeaderField.named(name);
         if (header != null) {
-            return new FieldReference(name, header.ordinal(), header.type());
+            return new SelectorFieldReference(name, header.ordinal(), header.type());
         } else if (SelectorHeaderField.isReserved(name)) {
             throw new SelectorSyntaxException(
                     identifier.position(), "header field is not allowed in a selector: name=" + name);
         }
         return properties.computeIfAbsent(
                 name,
-                key -> new FieldReference(
+                key -> new SelectorFieldReference(
                         name, SelectorHeaderField.count() + properties.size(), SelectorStaticType.ANY));
     }
 }

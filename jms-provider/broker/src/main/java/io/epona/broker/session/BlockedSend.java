@@ -1,16 +1,16 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 
 /** A send that waits until its destination accepts messages. The message is kept in memory meanwhile. */
-record BlockedSend(SendPipeline pipeline, InMemoryMessageStore memory, long sequence, boolean isTransacted, long slot)
+record BlockedSend(BrokerSendPipeline pipeline, InMemoryMessageStore memory, long sequence, boolean isTransacted, long slot)
         implements BlockedSendQueue.BlockedOperation {
     static BlockedSend of(
-            SendPipeline pipeline,
+            BrokerSendPipeline pipeline,
             InMemoryMessageStore memory,
             long sequence,
             boolean isTransacted,
@@ -40,7 +40,7 @@ record BlockedSend(SendPipeline pipeline, InMemoryMessageStore memory, long sequ
     }
 
     @Override
-    public void audit(StateAudit audit) {
+    public void audit(ReferenceCountCheck audit) {
         audit.addSlot(slot);
     }
 }

@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,7 @@ final class BlockedSendQueue {
         void drop();
 
         /** Adds the operation's message references, if any, to the audit. */
-        default void audit(StateAudit audit) {}
+        default void audit(ReferenceCountCheck audit) {}
     }
 
     private record TimedOperation(BlockedOperation step, long sinceNs) {}
@@ -125,7 +125,7 @@ final class BlockedSendQueue {
         operations.clear();
     }
 
-    void audit(StateAudit audit) {
+    void audit(ReferenceCountCheck audit) {
         operations.forEach(held -> held.step().audit(audit));
     }
 }

@@ -3,12 +3,12 @@ package io.epona.broker.session;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.User;
@@ -25,27 +25,27 @@ import java.util.function.Consumer;
  * connection is detached, and keeps its sessions, its consumers and their unacknowledged messages. Event loop only.
  */
 public final class BrokerConnection {
-    private final SessionDependencies service;
+    private final BrokerSessionDependencies service;
     private final DestinationRegistry destinations;
     private final BrokerFrameEncoder frames;
-    private final ConnectionTotals totals;
+    private final AllConnectionsTotals totals;
     private final ConnectionAuthorizer permissions;
-    private final SenderIdentity sender;
-    private final CurrentSocket socket = new CurrentSocket();
+    private final SendingConnectionIdentity sender;
+    private final CurrentConnectionSocket socket = new CurrentConnectionSocket();
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
-    private final QueueAttachments attachments;
+    private final ConsumedQueueRecorder attachments;
     private final BrokerConsumerRegistry consumers;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
     private final int number;
     private final long sinceMs;
     private int generation;
-    private ClientEndpoint endpoint = ClientEndpoint.NONE;
+    private ClientAddressLabel endpoint = ClientAddressLabel.NONE;
 
     /** @param number higher than that of every earlier connection */
     BrokerConnection(
-            SessionDependencies service,
-            ConnectionTotals totals,
+            BrokerSessionDependencies service,
+            AllConnectionsTotals totals,
             int number,
             User user,
             ConnectionId id,
@@ -58,12 +58,12 @@ public final class BrokerConnection {
         this.totals = totals;
         this.permissions =
                 new ConnectionAuthorizer(service.access(), service.throttle().heap(), user, this::address);
-        this.sender = new SenderIdentity(id, clientId);
-        this.attachments = new QueueAttachments(id, service.state().effects());
+        this.sender = new SendingConnectionIdentity(id, clientId);
+        this.attachments = new ConsumedQueueRecorder(id, service.state().effects());
         this.consumers = new BrokerConsumerRegistry(service, this, totals, attachments);
     }
 
-    ConnectionTotals totals() {
+    AllConnectionsTotals totals() {
         return totals;
     }
 
@@ -71,7 +71,7 @@ public final class BrokerConnection {
      * Charges an object that lives as long as this connection to the heap budget, and rejects it if it exceeds the
      * reserve.
      */
-    void admit(long bytes) throws RejectedException {
+    void admit(long bytes) throws RequestRejectedException {
         totals.admit(user(), peer(), bytes);
     }
 
@@ -112,7 +112,7 @@ public final class BrokerConnection {
         return consumers;
     }
 
-    public QueueAttachments attachments() {
+    public ConsumedQueueRecorder attachments() {
         return attachments;
     }
 
@@ -145,7 +145,7 @@ public final class BrokerConnection {
     }
 
     /** Returns the identity of the sender of this connection's messages. */
-    SenderIdentity sender() {
+    SendingConnectionIdentity sender() {
         return sender;
     }
 
@@ -168,7 +168,7 @@ public final class BrokerConnection {
         return socket.peer();
     }
 
-    CurrentSocket socket() {
+    CurrentConnectionSocket socket() {
         return socket;
     }
 
@@ -187,7 +187,7 @@ public final class BrokerConnection {
 
     void attach(ClientSocket newPeer, String newName) {
         socket.attach(newPeer);
-        endpoint = ClientEndpoint.of(newPeer, newName);
+        endpoint = ClientAddressLabel.of(newPeer, newName);
         generation++;
     }
 
@@ -214,14 +214,14 @@ public final class BrokerConnection {
     }
 
     /** @param sendTimeoutMs the send timeout, see {@link BlockedSendQueue#begin} */
-    public void openSession(long request, int number, long producerId, long sendTimeoutMs) throws RejectedException {
+    public void openSession(long request, int number, long producerId, long sendTimeoutMs) throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
-            if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
+            if (sessions.size() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
                 throw new ProtocolViolationException(
-                        ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
+                        ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
             }
-            admit(HeapSizes.SESSION);
+            admit(ObjectSizeEstimates.SESSION);
             session = new BrokerSession(service, this, number, producerId);
             sessions.put(number, session);
             totals.addSessions(1);

@@ -5,9 +5,9 @@ import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.queue.DeliveryTarget;
-import io.epona.broker.queue.HeldMessageLocks;
-import io.epona.broker.queue.MessageClaimResult;
+import io.epona.broker.queue.ConsumerDeliverySender;
+import io.epona.broker.queue.ReclaimedMessageLocks;
+import io.epona.broker.queue.MessageReclaimResult;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
 import io.epona.broker.queue.QueueEntryChunk;
@@ -15,13 +15,13 @@ import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.MessageStageLatencies;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.Protocol;
 import java.util.concurrent.TimeUnit;
 
 /** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
-public final class BrokerConsumer implements DeliveryTarget {
+public final class BrokerConsumer implements ConsumerDeliverySender {
     /** A consumer that has acknowledged nothing for this long is slow, if messages are waiting. */
     private static final long SLOW_MS = 30_000;
 
@@ -62,7 +62,7 @@ public final class BrokerConsumer implements DeliveryTarget {
             BrokerConnection connection,
             int number,
             ConsumerSource source,
-            SessionDependencies service) {
+            BrokerSessionDependencies service) {
         this.session = session;
         this.connection = connection;
         this.number = number;
@@ -241,11 +241,11 @@ public final class BrokerConsumer implements DeliveryTarget {
             // One of the connections awaited after a restart may have received the message meanwhile.
             return false;
         } else if (hasReservationEnded
-                && (consumer.isStandby() || HeldMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
+                && (consumer.isStandby() || ReclaimedMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
             // Another consumer has taken over the exclusive queue or the message's group.
             return false;
         }
-        MessageClaimResult state = HeldMessageLocks.lockHeld(consumer.queue(), messageNumber, (chunk, index) -> {
+        MessageReclaimResult state = ReclaimedMessageLocks.lockHeld(consumer.queue(), messageNumber, (chunk, index) -> {
             requeueUndelivered(deliveryId, Long.MAX_VALUE);
             consumer.hold(deliveryId, chunk, index);
             if (hasReservationEnded && chunk.deliveryCount(index) == 0) {
@@ -253,7 +253,7 @@ public final class BrokerConsumer implements DeliveryTarget {
                 chunk.countDelivery(index);
             }
         });
-        return state == MessageClaimResult.LOCKED || state == MessageClaimResult.GONE && !hasReservationEnded;
+        return state == MessageReclaimResult.LOCKED || state == MessageReclaimResult.GONE && !hasReservationEnded;
     }
 
     /** Delivers the messages available now, then revokes the remaining credit if requested. */
@@ -410,7 +410,7 @@ public final class BrokerConsumer implements DeliveryTarget {
         return text.append(" connection=").append(connection.id()).toString();
     }
 
-    void audit(StateAudit audit) {
+    void audit(ReferenceCountCheck audit) {
         if (!isClosed) {
             audit.addConsumer(queue());
         }

@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
@@ -12,20 +12,20 @@ import java.util.function.Predicate;
 
 /** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
 public final class BrokerConsumerRegistry {
-    private final SessionDependencies service;
+    private final BrokerSessionDependencies service;
     private final BrokerConnection connection;
-    private final ConnectionTotals totals;
-    private final QueueAttachments attachments;
+    private final AllConnectionsTotals totals;
+    private final ConsumedQueueRecorder attachments;
     private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
 
     /** The number of open consumers of each durable queue. */
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
     BrokerConsumerRegistry(
-            SessionDependencies service,
+            BrokerSessionDependencies service,
             BrokerConnection connection,
-            ConnectionTotals totals,
-            QueueAttachments attachments) {
+            AllConnectionsTotals totals,
+            ConsumedQueueRecorder attachments) {
         this.service = service;
         this.connection = connection;
         this.totals = totals;
@@ -77,7 +77,7 @@ public final class BrokerConsumerRegistry {
         if (known != null && (!known.isLoaded() || known.session() != session || known.queue() != source.queue())) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + number);
-        } else if (session == null || known == null && consumers.size() >= CoreSettings.MAX_PER_CONNECTION) {
+        } else if (session == null || known == null && consumers.size() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
             return null;
         } else if (known != null) {
             return known;
@@ -143,7 +143,7 @@ public final class BrokerConsumerRegistry {
 
     /**
      * Removes a consumer if it is closed and fully settled. This may happen within a group of records, so the
-     * detachment is journaled later, by {@link QueueAttachments#recordDetachments}.
+     * detachment is journaled later, by {@link ConsumedQueueRecorder#recordDetachments}.
      */
     public void removeIfSettled(BrokerConsumer consumer) {
         if (consumer.isClosedAndSettled()) {

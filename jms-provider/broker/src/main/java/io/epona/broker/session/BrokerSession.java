@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.ProducerSequences;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchAssociations;
-import io.epona.broker.transaction.XaBranchParticipant;
+import io.epona.broker.transaction.XaParticipantSession;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -17,24 +17,24 @@ import java.util.function.Consumer;
 /**
  * The broker's side of a JMS session: its producer identity, consumers and open transaction. Event loop only.
  *
- * <p>Sends go through {@link SendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
- * through {@link SessionAcknowledger}. {@link SessionConfirmer} reports their outcomes to the client.
+ * <p>Sends go through {@link BrokerSendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
+ * through {@link SessionAcknowledger}. {@link SessionConfirmationSender} reports their outcomes to the client.
  */
-public final class BrokerSession implements XaBranchParticipant {
-    private final SenderIdentity sender;
+public final class BrokerSession implements XaParticipantSession {
+    private final SendingConnectionIdentity sender;
     private final int number;
     private final long producerId;
-    private final EffectWriter effects;
-    private final ProducerSequences producers;
+    private final JournalEffectWriter effects;
+    private final DuplicateSendDetector producers;
     private final XaBranchAssociations branches;
     private final BrokerFrameEncoder frames;
     private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
-    private final SessionConfirmer confirmer;
+    private final SessionConfirmationSender confirmer;
     private final SessionAcknowledger acknowledger;
-    private final SendPipeline sendPipeline;
+    private final BrokerSendPipeline sendPipeline;
     private final LocalTransactionCommitter committer;
 
     private XaBranchAssociations.XaAssociation association;
@@ -43,7 +43,7 @@ public final class BrokerSession implements XaBranchParticipant {
     /** The generation in which the open was last confirmed to the client. */
     private int confirmedGeneration = -1;
 
-    BrokerSession(SessionDependencies service, BrokerConnection connection, int number, long producerId) {
+    BrokerSession(BrokerSessionDependencies service, BrokerConnection connection, int number, long producerId) {
         this.sender = connection.sender();
         this.number = number;
         this.producerId = producerId;
@@ -55,12 +55,12 @@ public final class BrokerSession implements XaBranchParticipant {
         this.credit = new ProducerCredit(service, number, connection::write);
         this.blocked = new BlockedSendQueue(service.loop());
         this.confirmer =
-                new SessionConfirmer(service, connection.socket(), connection.totals(), number, producerId, credit);
+                new SessionConfirmationSender(service, connection.socket(), connection.totals(), number, producerId, credit);
         this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
-        SessionProducer producer =
-                new SessionProducer(number, producerId, sender, transaction, credit, blocked, confirmer);
-        SendAdmission admission = new SendAdmission(service.throttle(), acknowledger::hasUnacknowledged);
-        this.sendPipeline = new SendPipeline(service, producer, connection.permissions(), admission);
+        SessionProducerState producer =
+                new SessionProducerState(number, producerId, sender, transaction, credit, blocked, confirmer);
+        SendCapacityCheck admission = new SendCapacityCheck(service.throttle(), acknowledger::hasUnacknowledged);
+        this.sendPipeline = new BrokerSendPipeline(service, producer, connection.permissions(), admission);
         this.committer = new LocalTransactionCommitter(service, producer, acknowledger);
     }
 
@@ -73,7 +73,7 @@ public final class BrokerSession implements XaBranchParticipant {
         return producerId;
     }
 
-    public SendPipeline sendPipeline() {
+    public BrokerSendPipeline sendPipeline() {
         return sendPipeline;
     }
 
@@ -90,7 +90,7 @@ public final class BrokerSession implements XaBranchParticipant {
     }
 
     @Override
-    public SenderIdentity sender() {
+    public SendingConnectionIdentity sender() {
         return sender;
     }
 

@@ -5,9 +5,9 @@ import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.report.ReportAuthorizer;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.users.AuditLog;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -67,9 +67,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         return queue.fullName().isTopic() ? PermissionScope.topic(destination) : PermissionScope.queue(destination);
     }
 
-    /** Writes an action of this client to the audit log; see {@link AuditLog#log}. */
+    /** Writes an action of this client to the audit log; see {@link SecurityAuditLog#log}. */
     public void audit(String event, Object... details) {
-        AuditLog.log(event, user == null ? null : user.name(), address.get(), details);
+        SecurityAuditLog.log(event, user == null ? null : user.name(), address.get(), details);
     }
 
     /** Returns the user name for logs and errors. */
@@ -112,11 +112,11 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     @Override
-    public void require(Permission permission, PermissionScope scope) throws RejectedException {
+    public void require(Permission permission, PermissionScope scope) throws RequestRejectedException {
         AuthorizationDecision decision = access.users().decide(user, permission, scope);
         if (!decision.isAllowed()) {
             auditDenial(permission, scope, decision);
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.NOT_AUTHORIZED,
                     "not allowed: user=" + userName() + " right=" + permission.label() + " destination=" + scope + " "
                             + decision.describe());
@@ -133,7 +133,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     @Override
-    public void checkSend(String name, boolean isQueue) throws RejectedException {
+    public void checkSend(String name, boolean isQueue) throws RequestRejectedException {
         if (!access.users().hasRights()) {
             return;
         }
@@ -151,16 +151,16 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     /** Rejects a request for something that outlives the client and exceeds the heap budget. */
-    public void checkRoomFor(long bytes) throws RejectedException {
+    public void checkRoomFor(long bytes) throws RequestRejectedException {
         heap.charge(HeapBudget.Use.STORAGE, bytes);
     }
 
     @Override
-    public void checkCreation(String name, boolean isQueue) throws RejectedException {
+    public void checkCreation(String name, boolean isQueue) throws RequestRejectedException {
         if (access.users().hasRights()) {
             require(Permission.CREATE, isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
         }
-        checkRoomFor(HeapSizes.ofDestination(name));
+        checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
     }
 }

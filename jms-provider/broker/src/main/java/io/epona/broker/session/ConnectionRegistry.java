@@ -4,14 +4,14 @@ import io.epona.broker.access.AccessControl;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
@@ -32,26 +32,26 @@ public final class ConnectionRegistry implements JournaledState {
     /** The approximate size of a consumer's attachment record. */
     private static final int RECORD_LENGTH = 48;
 
-    private final SessionDependencies service;
-    private final CoreSettings settings;
+    private final BrokerSessionDependencies service;
+    private final BrokerCoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
     private final BrokerFrameEncoder frames;
     private final TemporaryDestinationHandler temporaryRequests;
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
-    private final ConnectionTotals totals;
+    private final AllConnectionsTotals totals;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
     private int lastNumber;
 
-    public ConnectionRegistry(SessionDependencies service) {
+    public ConnectionRegistry(BrokerSessionDependencies service) {
         this.service = service;
         this.settings = service.settings();
         this.access = service.access();
         this.loop = service.loop();
         this.frames = service.frames();
-        totals = new ConnectionTotals(this::slowestAt, service.throttle().heap());
+        totals = new AllConnectionsTotals(this::slowestAt, service.throttle().heap());
         temporaryRequests = new TemporaryDestinationHandler(service.state().destinations(), service.deliveries());
     }
 
@@ -83,13 +83,13 @@ public final class ConnectionRegistry implements JournaledState {
      */
     public AdmittedConnection admit(
             ClientSocket peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
-            throws RejectedException {
+            throws RequestRejectedException {
         BrokerConnection known = byId.get(id);
         if (known != null && known.user() != user) {
-            throw new RejectedException(ErrorCode.AUTHENTICATION_FAILED, "connection belongs to another user");
+            throw new RequestRejectedException(ErrorCode.AUTHENTICATION_FAILED, "connection belongs to another user");
         }
-        if (!peer.isWithinSocketBudget(ConnectionTotals.isAdministrator(user, peer))) {
-            throw new RejectedException(
+        if (!peer.isWithinSocketBudget(AllConnectionsTotals.isAdministrator(user, peer))) {
+            throw new RequestRejectedException(
                     ErrorCode.TOO_MANY_CONNECTIONS,
                     "too many sockets for the open file limit or the heap: budget="
                             + socketUsage().socketBudget());
@@ -116,20 +116,20 @@ public final class ConnectionRegistry implements JournaledState {
         return new AdmittedConnection(known, true);
     }
 
-    private void checkRoom() throws RejectedException {
+    private void checkRoom() throws RequestRejectedException {
         int limit = settings.limits().connections();
         if (byId.size() >= limit) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.TOO_MANY_CONNECTIONS, "too many connections: count=" + byId.size() + " limit=" + limit);
         }
     }
 
     /** A detached connection gives up its client id: the same application has presumably been restarted. */
-    private void freeClientId(String clientId) throws RejectedException {
+    private void freeClientId(String clientId) throws RequestRejectedException {
         BrokerConnection holder = byClientId.get(clientId);
         if (holder != null) {
             if (holder.peer() != null) {
-                throw new RejectedException(
+                throw new RequestRejectedException(
                         ErrorCode.CLIENT_ID_IN_USE,
                         "client id in use: clientId=" + clientId + " by="
                                 + holder.peer().remoteAddress());
@@ -190,13 +190,13 @@ public final class ConnectionRegistry implements JournaledState {
      *
      * @param id the connection id as reports show it
      */
-    public void close(String id) throws RejectedException {
+    public void close(String id) throws RequestRejectedException {
         // Transaction listings show the id as a UUID, with dashes.
         String plain = id.replace("-", "");
         BrokerConnection connection = byId.values().stream()
                 .filter(each -> each.id().toString().replace("-", "").equalsIgnoreCase(plain))
                 .findFirst()
-                .orElseThrow(() -> new RejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
+                .orElseThrow(() -> new RequestRejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
         LOGGER.warn("connection closed by an administrator: client={}", connection.name());
         ClientSocket peer = connection.peer();
         if (peer != null) {
@@ -210,11 +210,11 @@ public final class ConnectionRegistry implements JournaledState {
     /** Adds the connections, sessions and consumers to a heap census. */
     public void count(HeapBudget.Tally tally) {
         for (BrokerConnection connection : byId.values()) {
-            tally.addClient(HeapSizes.CONNECTION
-                    + HeapSizes.ofName(connection.clientId())
-                    + (long) HeapSizes.SESSION * connection.sessions().size());
+            tally.addClient(ObjectSizeEstimates.CONNECTION
+                    + ObjectSizeEstimates.ofName(connection.clientId())
+                    + (long) ObjectSizeEstimates.SESSION * connection.sessions().size());
             for (BrokerConsumer consumer : connection.consumers().all()) {
-                tally.addClient(HeapSizes.CONSUMER + HeapSizes.ofSelector(consumer.selector()));
+                tally.addClient(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(consumer.selector()));
             }
         }
     }
@@ -290,14 +290,14 @@ public final class ConnectionRegistry implements JournaledState {
 
     /** Returns the writers of each connection's queue attachments. */
     @Override
-    public List<Consumer<EffectWriter>> checkpointSteps() {
-        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         byId.values().forEach(connection -> statements.add(connection.attachments()::recordAttachments));
         return statements;
     }
 
     @Override
-    public boolean rewriteBefore(long position, EffectWriter effects, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         byId.values().forEach(connection -> connection.attachments().recordAttachmentsAgain(position));
         return true;
     }
@@ -318,7 +318,7 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /** Adds the references held by sessions and consumers to the audit, and verifies their totals. */
-    public void audit(StateAudit audit) {
+    public void audit(ReferenceCountCheck audit) {
         long sessionCount = 0;
         long consumerCount = 0;
         for (BrokerConnection connection : byId.values()) {

@@ -6,7 +6,7 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ public final class ConsumerReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RejectedException {
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         checkDestination(about);
         long nowMs = state.branches().nowMs();
         int first = (int) (after >>> CONSUMER_BITS);
@@ -87,7 +87,7 @@ public final class ConsumerReport implements Report {
     }
 
     /** Rejects an unknown destination, which would otherwise look like one without consumers. */
-    private void checkDestination(String about) throws RejectedException {
+    private void checkDestination(String about) throws RequestRejectedException {
         if (about.isEmpty()) {
             return;
         }
@@ -95,14 +95,14 @@ public final class ConsumerReport implements Report {
         try {
             scope = PermissionScope.parse(about);
         } catch (IllegalArgumentException e) {
-            throw new RejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
+            throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
         DestinationRegistry destinations = state.destinations();
         boolean isThere = TemporaryDestinations.isTemporary(scope.name())
                 || scope.kind() == PermissionScope.Kind.QUEUE && destinations.findQueue(scope.name()) != null
                 || scope.kind() == PermissionScope.Kind.TOPIC && destinations.findTopic(scope.name()) != null;
         if (!isThere) {
-            throw new RejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
         }
     }
 

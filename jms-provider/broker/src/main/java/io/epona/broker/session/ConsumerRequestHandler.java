@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.catchup.CatchUpCoordinator;
-import io.epona.broker.catchup.HistoryReader;
+import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.catchup.MessageHistoryReader;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
@@ -13,10 +13,10 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.transaction.XaBranchAssociations;
@@ -33,7 +33,7 @@ public final class ConsumerRequestHandler {
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
-    private final CatchUpCoordinator catchUp;
+    private final SubscriptionCatchUpCoordinator catchUp;
     private final XaBranchAssociations branches;
     private final ResponseSender responses;
     private final NonDurableSubscriptionRegistry volatileSubscriptions;
@@ -42,7 +42,7 @@ public final class ConsumerRequestHandler {
     public ConsumerRequestHandler(
             BrokerState state,
             DeliveryScheduler deliveries,
-            CatchUpCoordinator catchUp,
+            SubscriptionCatchUpCoordinator catchUp,
             XaBranchAssociations branches,
             TopicBackpressure pace,
             ResponseSender responses) {
@@ -93,7 +93,7 @@ public final class ConsumerRequestHandler {
      *
      * @param held pairs of delivery id and message number that a resuming client claims
      */
-    public void open(BrokerConnection connection, OpenRequest request, LongArrayList held) throws RejectedException {
+    public void open(BrokerConnection connection, OpenRequest request, LongArrayList held) throws RequestRejectedException {
         BrokerSession session = connection.session(request.session());
         BrokerConsumer known = connection.consumers().find(request.consumer());
         if (known != null && (!request.isResumed() || known.session() != session)) {
@@ -229,7 +229,7 @@ public final class ConsumerRequestHandler {
     }
 
     private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)
-            throws RejectedException {
+            throws RequestRejectedException {
         admitConsumer(connection, request.kind().isTopic(), request.selector());
         BrokerConsumer.ConsumerSource source = source(connection, request);
         QueueName name = source.queue().fullName();
@@ -245,15 +245,15 @@ public final class ConsumerRequestHandler {
      * subscription.
      */
     private static void admitConsumer(BrokerConnection connection, boolean isOfTopic, String selector)
-            throws RejectedException {
-        if (connection.consumers().count() >= CoreSettings.MAX_PER_CONNECTION) {
+            throws RequestRejectedException {
+        if (connection.consumers().count() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
             throw new ProtocolViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
+                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
         }
-        connection.admit(HeapSizes.CONSUMER + HeapSizes.ofSelector(selector) + (isOfTopic ? HeapSizes.DESTINATION : 0));
+        connection.admit(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(selector) + (isOfTopic ? ObjectSizeEstimates.DESTINATION : 0));
     }
 
-    private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RejectedException {
+    private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         ConsumerKind kind = request.kind();
         state.destinations().temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
@@ -267,7 +267,7 @@ public final class ConsumerRequestHandler {
     }
 
     private BrokerConsumer.ConsumerSource source(BrokerConnection connection, OpenRequest request)
-            throws RejectedException {
+            throws RequestRejectedException {
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         ConsumerKind kind = request.kind();
         if (!kind.isTopic()) {
@@ -283,22 +283,22 @@ public final class ConsumerRequestHandler {
             SubscriptionKey key = new SubscriptionKey(connection.clientId(), request.subscription());
             return BrokerConsumer.ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
         }
-        HistoryReader history = catchUp.openHistory(topic, selector, kind.from());
+        MessageHistoryReader history = catchUp.openHistory(topic, selector, kind.from());
         return BrokerConsumer.ConsumerSource.of(
                 volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), history));
     }
 
     /** A wildcard needs no permission to be created, but it is stored like a topic. */
-    private Topic topic(BrokerConnection connection, String name) throws RejectedException {
+    private Topic topic(BrokerConnection connection, String name) throws RequestRejectedException {
         if (NamePattern.isPattern(name) && state.destinations().findTopic(name) == null) {
-            connection.permissions().checkRoomFor(HeapSizes.ofDestination(name));
+            connection.permissions().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
         return state.destinations().topic(name, connection.permissions());
     }
 
-    private static void requireNow(OpenRequest request) throws RejectedException {
+    private static void requireNow(OpenRequest request) throws RequestRejectedException {
         if (request.kind().from() != Beginning.NOW) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "queue consumers cannot have a start position: queue=" + request.destination()
                             + " remedy=\"epona messages replay\"");
@@ -306,24 +306,24 @@ public final class ConsumerRequestHandler {
     }
 
     private MessageQueue subscription(BrokerConnection connection, OpenRequest request, MessageSelector selector)
-            throws RejectedException {
+            throws RequestRejectedException {
         boolean isShared = request.kind().isShared();
         boolean isNoLocal = request.kind().isNoLocal() && !isShared;
         SubscriptionKey key = key(connection, request);
         DurableSubscription known = state.destinations().subscription(key);
         if (known == null && request.destination().isEmpty()) {
-            throw new RejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
         }
         if (known != null) {
             requireReceive(connection, known);
         }
         if (TemporaryDestinations.isTemporary(request.destination())) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "a temporary topic has no durable subscriptions: topic=" + request.destination());
         }
         if (known != null && known.terms().isShared() != isShared) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_MISMATCH,
                     "durable subscription exists with a different shared flag: " + key.describe() + " shared="
                             + known.terms().isShared());
@@ -339,9 +339,9 @@ public final class ConsumerRequestHandler {
         }
         connection
                 .permissions()
-                .checkRoomFor(HeapSizes.ofDestination(key.name()) + HeapSizes.ofSelector(request.selector()));
+                .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name()) + ObjectSizeEstimates.ofSelector(request.selector()));
         Topic topic = topic(connection, request.destination());
-        HistoryReader history =
+        MessageHistoryReader history =
                 catchUp.openHistory(topic, selector, request.kind().from());
         if (known != null) {
             delete(known);
@@ -350,23 +350,23 @@ public final class ConsumerRequestHandler {
     }
 
     private static void checkFree(BrokerConnection connection, OpenRequest request, DurableSubscription known)
-            throws RejectedException {
+            throws RequestRejectedException {
         // A resuming client also reopens closed consumers with unsettled messages, so it may briefly have two on one
         // subscription.
         boolean isOwn = request.isResumed() && connection.consumers().isConsuming(known.queue());
         if (!isOwn && known.queue().consumerCount() > 0) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
                     "subscription has a consumer: " + known.key().describe());
         }
     }
 
     /** Deletes a durable subscription, shared or unshared. */
-    public void unsubscribe(BrokerConnection connection, String name) throws RejectedException {
+    public void unsubscribe(BrokerConnection connection, String name) throws RequestRejectedException {
         SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
         DurableSubscription known = state.destinations().subscription(key);
         if (known == null) {
-            throw new RejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
         }
         requireReceive(connection, known);
         delete(known);
@@ -374,7 +374,7 @@ public final class ConsumerRequestHandler {
 
     /** Any user who may receive from the topic may use the subscription, whoever created it. */
     private static void requireReceive(BrokerConnection connection, DurableSubscription subscription)
-            throws RejectedException {
+            throws RequestRejectedException {
         connection
                 .permissions()
                 .require(
@@ -383,9 +383,9 @@ public final class ConsumerRequestHandler {
     }
 
     /** An in-flight message could not be settled once its subscription is deleted. */
-    private void delete(DurableSubscription subscription) throws RejectedException {
+    private void delete(DurableSubscription subscription) throws RequestRejectedException {
         if (!subscription.queue().isIdle()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
                     "subscription has a consumer or messages in flight: "
                             + subscription.key().describe());
@@ -395,9 +395,9 @@ public final class ConsumerRequestHandler {
     }
 
     /** Only a shared subscription may lack a client id. */
-    private static SubscriptionKey key(BrokerConnection connection, OpenRequest request) throws RejectedException {
+    private static SubscriptionKey key(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
         if (connection.clientId().isEmpty() && !request.kind().isShared()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.CLIENT_ID_REQUIRED,
                     "a durable subscription needs a client id, unless it is shared: subscription="
                             + request.subscription());

@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.ProducerThrottle;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
@@ -26,16 +26,16 @@ public final class LocalTransactionCommitter {
     }
 
     private final long producerId;
-    private final SenderIdentity sender;
+    private final SendingConnectionIdentity sender;
     private final TransactionSendBuffer transaction;
     private final BlockedSendQueue blocked;
     private final UnacknowledgedDeliveries deliveries;
-    private final SessionConfirmer confirmer;
-    private final EffectWriter effects;
+    private final SessionConfirmationSender confirmer;
+    private final JournalEffectWriter effects;
     private final ProducerThrottle throttle;
 
     LocalTransactionCommitter(
-            SessionDependencies service, SessionProducer producer, UnacknowledgedDeliveries deliveries) {
+            BrokerSessionDependencies service, SessionProducerState producer, UnacknowledgedDeliveries deliveries) {
         this.producerId = producer.id();
         this.sender = producer.sender();
         this.transaction = producer.transaction();

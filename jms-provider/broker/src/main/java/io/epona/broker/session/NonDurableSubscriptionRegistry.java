@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.catchup.CatchUpCoordinator;
-import io.epona.broker.catchup.HistoryReader;
+import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.catchup.MessageHistoryReader;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
@@ -11,7 +11,7 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -26,14 +26,14 @@ import java.util.Map;
 final class NonDurableSubscriptionRegistry {
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
-    private final CatchUpCoordinator latecomers;
+    private final SubscriptionCatchUpCoordinator latecomers;
     private final TopicBackpressure pace;
     private final Map<SubscriptionKey, NonDurableSubscription> shared = new HashMap<>();
 
     NonDurableSubscriptionRegistry(
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
-            CatchUpCoordinator latecomers,
+            SubscriptionCatchUpCoordinator latecomers,
             TopicBackpressure pace) {
         this.destinations = destinations;
         this.deliveries = deliveries;
@@ -47,7 +47,7 @@ final class NonDurableSubscriptionRegistry {
      * @param past the history to start from; null to start now
      */
     NonDurableSubscription open(
-            BrokerConnection connection, Topic topic, MessageSelector selector, boolean isNoLocal, HistoryReader past) {
+            BrokerConnection connection, Topic topic, MessageSelector selector, boolean isNoLocal, MessageHistoryReader past) {
         SubscriptionFilter admission = new SubscriptionFilter(
                 selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
         SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, false, isNoLocal);
@@ -60,22 +60,22 @@ final class NonDurableSubscriptionRegistry {
      * @param from the start position if it is created, see {@link io.epona.protocol.text.Beginning#position}
      */
     NonDurableSubscription share(SubscriptionKey key, Topic topic, MessageSelector selector, long from)
-            throws RejectedException {
+            throws RequestRejectedException {
         NonDurableSubscription known = shared.get(key);
         if (known == null) {
             // Dead letters carry the name, and must still fit a frame.
             if (Utf8.encode(key.name()).length > Protocol.MAX_NAME_LENGTH) {
-                throw new RejectedException(
+                throw new RequestRejectedException(
                         ErrorCode.INVALID_DESTINATION,
                         "subscription name is too long: limit=" + Protocol.MAX_NAME_LENGTH);
             }
-            HistoryReader past = latecomers.openHistory(topic, selector, from);
+            MessageHistoryReader past = latecomers.openHistory(topic, selector, from);
             SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, true, false);
             QueueName name = QueueName.ofSubscription(topic.name(), key.clientId(), key.name());
             known = add(name, terms, new SubscriptionFilter(selector, null), past, () -> shared.remove(key));
             shared.put(key, known);
         } else if (!known.terms().isSame(topic.name(), SelectorTextParser.text(selector), false)) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
                     "shared subscription has consumers with another topic or selector: " + key.describe());
         }
@@ -86,7 +86,7 @@ final class NonDurableSubscriptionRegistry {
             QueueName name,
             SubscriptionDefinition terms,
             SubscriptionFilter admission,
-            HistoryReader past,
+            MessageHistoryReader past,
             Runnable onEnd) {
         MessageQueue queue = destinations.newVolatileQueue(name);
         terms.topic().add(queue, admission);

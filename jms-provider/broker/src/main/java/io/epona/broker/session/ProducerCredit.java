@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -29,7 +29,7 @@ final class ProducerCredit implements ProducerThrottle.Waiter, TopicBackpressure
     private long heldBack;
 
     /** @param client writes to the client's socket, if there is one */
-    ProducerCredit(SessionDependencies service, int session, Consumer<Consumer<ClientSocket>> client) {
+    ProducerCredit(BrokerSessionDependencies service, int session, Consumer<Consumer<ClientSocket>> client) {
         this.frames = service.frames();
         this.throttle = service.throttle();
         this.topicBackpressure = service.topicBackpressure();
@@ -69,7 +69,7 @@ final class ProducerCredit implements ProducerThrottle.Waiter, TopicBackpressure
      *
      * @param target null if the message has no destination
      */
-    void replenish(int bytes, SendTarget target) {
+    void replenish(int bytes, SendDestination target) {
         DestinationSendGate intake = target == null ? null : target.sendGate();
         if (intake != null && !intake.isOpen()) {
             if (heldBack == 0) {
@@ -95,7 +95,7 @@ final class ProducerCredit implements ProducerThrottle.Waiter, TopicBackpressure
     }
 
     /** Whether the subscribers of the target topic are lagging. */
-    private boolean mustWaitForSubscribers(SendTarget target, int length) {
+    private boolean mustWaitForSubscribers(SendDestination target, int length) {
         return target != null && !target.isQueue() && topicBackpressure.mustWait(this, target, length);
     }
 

@@ -6,11 +6,11 @@ import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.QueueIterator;
-import io.epona.broker.queue.ScanBudget;
+import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -35,7 +35,7 @@ public final class QueueBrowseHandler {
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final ScanBudget budget = new ScanBudget();
+    private final QueueScanBudget budget = new QueueScanBudget();
     private boolean isScheduled;
 
     public QueueBrowseHandler(
@@ -47,12 +47,12 @@ public final class QueueBrowseHandler {
     }
 
     /** Queues a request, to be served once all messages now in the queue are durable. */
-    public void browse(BrokerConnection connection, BrowseRequest request) throws RejectedException {
+    public void browse(BrokerConnection connection, BrowseRequest request) throws RequestRejectedException {
         BrokerSession session = connection.session(request.session());
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         MessageQueue queue = state.destinations().queue(request.queue(), connection.permissions());
         if (pending.size() >= PENDING_LIMIT) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
         long last = request.lastMessage() == 0 ? state.publisher().lastNumber() : request.lastMessage();
@@ -66,7 +66,7 @@ public final class QueueBrowseHandler {
         });
     }
 
-    private MessageSelector validate(BrokerConnection connection, BrowseRequest request) throws RejectedException {
+    private MessageSelector validate(BrokerConnection connection, BrowseRequest request) throws RequestRejectedException {
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         state.destinations().temporaries().checkOwner(connection.sender(), request.queue(), true);
         connection.permissions().require(Permission.BROWSE, PermissionScope.queue(request.queue()));

@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,28 +17,28 @@ import org.slf4j.LoggerFactory;
 public final class RequestFailureGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(RequestFailureGuard.class);
 
-    private final EffectWriter effects;
+    private final JournalEffectWriter effects;
 
-    RequestFailureGuard(EffectWriter effects) {
+    RequestFailureGuard(JournalEffectWriter effects) {
         this.effects = effects;
     }
 
     /** A step that leaves the broker's state as it is. It may fill caches and write complete frames to its client. */
     @FunctionalInterface
     public interface Step {
-        /** @throws RejectedException to reject the request */
-        void run() throws RejectedException;
+        /** @throws RequestRejectedException to reject the request */
+        void run() throws RequestRejectedException;
     }
 
     /** A {@link Step} with a result. */
     @FunctionalInterface
     public interface Query<T> {
-        /** @throws RejectedException to reject the request */
-        T get() throws RejectedException;
+        /** @throws RequestRejectedException to reject the request */
+        T get() throws RequestRejectedException;
     }
 
     /** Runs a step; the caller rejects the request if this throws. */
-    public void check(BrokerConnection connection, Step step) throws RejectedException {
+    public void check(BrokerConnection connection, Step step) throws RequestRejectedException {
         get(connection, () -> {
             step.run();
             return null;
@@ -46,7 +46,7 @@ public final class RequestFailureGuard {
     }
 
     /** As {@link #check}, and returns the result. */
-    public <T> T get(BrokerConnection connection, Query<T> query) throws RejectedException {
+    public <T> T get(BrokerConnection connection, Query<T> query) throws RequestRejectedException {
         long position = effects.lastPosition();
         try {
             return query.get();
@@ -58,12 +58,12 @@ public final class RequestFailureGuard {
         }
     }
 
-    private static RejectedException contain(BrokerConnection connection, RuntimeException cause) {
+    private static RequestRejectedException contain(BrokerConnection connection, RuntimeException cause) {
         connection.totals().onRequestFailed();
         // Tests fail on this prefix.
         LOGGER.error("request failed: client={} cause={}", connection.name(), cause.toString(), cause);
         // The exception's message stays in the log: it may quote data that this client must not see.
-        return new RejectedException(
+        return new RequestRejectedException(
                 ErrorCode.INTERNAL_ERROR,
                 "internal error, see the broker's log: cause="
                         + cause.getClass().getName());

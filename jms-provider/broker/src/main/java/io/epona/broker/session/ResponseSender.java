@@ -1,20 +1,20 @@
 package io.epona.broker.session;
 
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.PendingConfirmations;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
 /** Sends responses to clients, either immediately or once everything appended so far is durable. Event loop only. */
 public final class ResponseSender {
     private final BrokerFrameEncoder frames;
-    private final PendingConfirmations confirmations;
-    private final EffectWriter effects;
+    private final ResponsesAwaitingDurability confirmations;
+    private final JournalEffectWriter effects;
     private final RequestFailureGuard failureGuard;
 
-    public ResponseSender(BrokerFrameEncoder frames, PendingConfirmations confirmations, EffectWriter effects) {
+    public ResponseSender(BrokerFrameEncoder frames, ResponsesAwaitingDurability confirmations, JournalEffectWriter effects) {
         this.frames = frames;
         this.confirmations = confirmations;
         this.effects = effects;
@@ -30,7 +30,7 @@ public final class ResponseSender {
     public void readOnly(BrokerConnection connection, long request, RequestFailureGuard.Step step) {
         try {
             failureGuard.check(connection, step);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             reject(connection, request, e);
         }
     }
@@ -73,7 +73,7 @@ public final class ResponseSender {
     }
 
     /** Rejects a request immediately. */
-    public void reject(BrokerConnection connection, long request, RejectedException reason) {
+    public void reject(BrokerConnection connection, long request, RequestRejectedException reason) {
         reject(connection, request, reason.code(), reason.getMessage());
     }
 

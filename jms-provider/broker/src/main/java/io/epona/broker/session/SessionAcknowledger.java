@@ -3,8 +3,8 @@ package io.epona.broker.session;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.DurabilityScope;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.WriteDurabilityScope;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -18,16 +18,16 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
 
     private final Int2ObjectHashMap<BrokerConsumer> consumers;
     private final BrokerConsumerRegistry connectionConsumers;
-    private final SessionConfirmer confirmer;
-    private final EffectWriter effects;
+    private final SessionConfirmationSender confirmer;
+    private final JournalEffectWriter effects;
     private final DeliveryScheduler deliveries;
     private final LongArrayList removed = new LongArrayList();
 
     SessionAcknowledger(
-            SessionDependencies service,
+            BrokerSessionDependencies service,
             Int2ObjectHashMap<BrokerConsumer> consumers,
             BrokerConsumerRegistry connectionConsumers,
-            SessionConfirmer confirmer) {
+            SessionConfirmationSender confirmer) {
         this.consumers = consumers;
         this.connectionConsumers = connectionConsumers;
         this.confirmer = confirmer;
@@ -41,7 +41,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
      */
     public void acknowledge(long sequence, Collection<DeliveryIdRange> ranges) {
         boolean isAwaited = ranges.isEmpty();
-        try (DurabilityScope terms = effects.deferrable(!isAwaited)) {
+        try (WriteDurabilityScope terms = effects.deferrable(!isAwaited)) {
             for (DeliveryIdRange range : ranges) {
                 remove(range, true);
             }

@@ -5,9 +5,9 @@ import io.epona.broker.destination.DestinationNameValidator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.HeapSizes;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 
 /** Creates and deletes temporary destinations. Event loop only. */
@@ -24,24 +24,24 @@ public final class TemporaryDestinationHandler {
         return destinations.temporaries();
     }
 
-    public void create(BrokerConnection connection, String name, boolean isQueue) throws RejectedException {
-        if (connection.temporaries().size() >= CoreSettings.MAX_PER_CONNECTION) {
-            throw new RejectedException(
+    public void create(BrokerConnection connection, String name, boolean isQueue) throws RequestRejectedException {
+        if (connection.temporaries().size() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
+            throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    "too many temporary destinations: limit=" + CoreSettings.MAX_PER_CONNECTION);
+                    "too many temporary destinations: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
         }
         DestinationNameValidator.check(name);
         if (all().find(name, isQueue) == null) {
-            connection.admit(HeapSizes.ofDestination(name));
+            connection.admit(ObjectSizeEstimates.ofDestination(name));
         }
         connection.temporaries().add(all().create(connection.sender(), name, isQueue));
     }
 
-    public void delete(BrokerConnection connection, String name, boolean isQueue) throws RejectedException {
+    public void delete(BrokerConnection connection, String name, boolean isQueue) throws RequestRejectedException {
         all().checkOwner(connection.sender(), name, isQueue);
         OwnedTemporaryDestination temporary = all().require(name, isQueue);
         if (temporary.hasConsumers()) {
-            throw new RejectedException(
+            throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
                     "temporary destination has consumers: " + TemporaryDestinations.describe(name, isQueue));
         }

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.IdentityHashMap;
@@ -68,7 +68,7 @@ public final class TopicBackpressure {
      * @param allowedBacklog that subscriber's allowed backlog, in messages
      * @param untilNs when to check again whether the subscriber is still consuming
      */
-    private record CreditHold(SendTarget target, int length, MessageQueue queue, long allowedBacklog, long untilNs) {
+    private record CreditHold(SendDestination target, int length, MessageQueue queue, long allowedBacklog, long untilNs) {
         boolean stillApplies(long nowNs) {
             return queue.messageCount() > allowedBacklog && nowNs - untilNs < 0;
         }
@@ -83,7 +83,7 @@ public final class TopicBackpressure {
     }
 
     /** Whether a producer must wait for subscribers. If so, it is granted credit when they have caught up. */
-    boolean mustWait(Producer producer, SendTarget target, int length) {
+    boolean mustWait(Producer producer, SendDestination target, int length) {
         long nowNs = loop.nanoTime();
         CreditHold hold = find(target, length, nowNs, 1);
         if (hold == null) {
@@ -97,7 +97,7 @@ public final class TopicBackpressure {
     }
 
     /** The first subscriber whose backlog exceeds its allowance, divided by {@code part}; null if there is none. */
-    private CreditHold find(SendTarget target, int length, long nowNs, int part) {
+    private CreditHold find(SendDestination target, int length, long nowNs, int part) {
         List<MessageQueue> queues = target.queues();
         long most = 0;
         for (int i = 0; i < queues.size(); i++) {

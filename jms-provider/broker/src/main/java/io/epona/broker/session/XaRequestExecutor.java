@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.transaction.XaBranch;
 import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchCompleter;
@@ -11,7 +11,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.TransactionCheckProtocol;
+import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchVerb;
 import java.nio.charset.StandardCharsets;
@@ -110,11 +110,11 @@ public final class XaRequestExecutor {
         try {
             if (isHeuristic(verb)) {
                 connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
-            } else if (TransactionCheckProtocol.isChecked(xid.getFormatId())) {
+            } else if (TransactionStatusCheckProtocol.isChecked(xid.getFormatId())) {
                 requireGroupMember(connection.permissions(), verb, xid);
             }
             return completion.complete(verb, xid, parts);
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             return XaBranchResult.protocol(e.code().label() + " " + e.getMessage());
         }
     }
@@ -124,11 +124,11 @@ public final class XaRequestExecutor {
      * answers the check in that queue. Both therefore require a permission on that queue.
      */
     private void requireGroupMember(ConnectionAuthorizer permissions, BranchVerb verb, BranchXid xid)
-            throws RejectedException {
+            throws RequestRejectedException {
         XaBranch branch = branches.store().find(xid);
         if (verb == BranchVerb.PREPARE || branch != null && branch.is(XaBranch.XaBranchState.PREPARED)) {
             PermissionScope queue = PermissionScope.queue(
-                    TransactionCheckProtocol.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
+                    TransactionStatusCheckProtocol.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
             if (!permissions.has(Permission.SEND, queue)) {
                 permissions.require(Permission.RECEIVE, queue);
             }

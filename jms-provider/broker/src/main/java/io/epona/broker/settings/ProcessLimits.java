@@ -1,7 +1,7 @@
 package io.epona.broker.settings;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.epona.protocol.transport.TransportBudgets;
+import io.epona.protocol.transport.SocketResourceBudgets;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -18,7 +18,7 @@ public final class ProcessLimits {
 
     /** In bytes. */
     public static long maxDirectMemory() {
-        return TransportBudgets.maxDirectMemory();
+        return SocketResourceBudgets.maxDirectMemory();
     }
 
     /** {@link Integer#MAX_VALUE} if there is no limit or it is not known. */

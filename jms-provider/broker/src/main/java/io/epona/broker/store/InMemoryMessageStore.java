@@ -1,6 +1,6 @@
 package io.epona.broker.store;
 
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import java.util.ArrayDeque;

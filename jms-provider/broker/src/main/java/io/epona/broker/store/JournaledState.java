@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  */
 public interface JournaledState {
     /** The steps that write this state to a checkpoint. Changes made in the meantime follow in the log. */
-    List<Consumer<EffectWriter>> checkpointSteps();
+    List<Consumer<JournalEffectWriter>> checkpointSteps();
 
     /**
      * Rewrites the records of this state that lie before a position.
@@ -19,7 +19,7 @@ public interface JournaledState {
      * @param limit the maximum number of items in this call
      * @return whether the rewrite is complete
      */
-    boolean rewriteBefore(long position, EffectWriter effects, int limit);
+    boolean rewriteBefore(long position, JournalEffectWriter effects, int limit);
 
     /** The approximate size of the rewritten records in the log; may be 0 if it is small. */
     default long recordedLength() {

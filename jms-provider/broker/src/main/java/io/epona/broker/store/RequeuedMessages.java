@@ -3,7 +3,7 @@ package io.epona.broker.store;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
-/** Messages of one queue that were requeued together, for {@link RequeueEffects}. Not thread-safe. */
+/** Messages of one queue that were requeued together, for {@link RequeueRecordEncoder}. Not thread-safe. */
 public final class RequeuedMessages {
     /** Larger lists are trimmed after use, because a very large transaction is rolled back only occasionally. */
     private static final int KEPT_CAPACITY = 64 * 1024;

@@ -1,8 +1,8 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class LargeTransaction {
      * @param destination the number of the queue or topic; 0 if it does not survive a restart
      * @param target null if it must be resolved again, as after a restart
      */
-    public record DestinationSends(int ordinal, int destination, SendTarget target, MessageQueue messages) {}
+    public record DestinationSends(int ordinal, int destination, SendDestination target, MessageQueue messages) {}
 
     long number() {
         return number;
@@ -42,7 +42,7 @@ public final class LargeTransaction {
     }
 
     /** The part for a target, created on demand. */
-    DestinationSends part(SendTarget target) {
+    DestinationSends part(SendDestination target) {
         if (target.number() != 0) {
             DestinationSends known = byDestination.get(target.number());
             return known != null ? known : add(target.number(), target);
@@ -61,7 +61,7 @@ public final class LargeTransaction {
         return known != null ? known : add(destination, null);
     }
 
-    private DestinationSends add(int destination, SendTarget target) {
+    private DestinationSends add(int destination, SendDestination target) {
         MessageQueue messages = new MessageQueue(destination, "transaction " + number, true, work -> {});
         DestinationSends part = new DestinationSends(parts.size(), destination, target, messages);
         parts.add(part);
@@ -102,7 +102,7 @@ public final class LargeTransaction {
     }
 
     /** A target that has been deleted since the send, or null. */
-    SendTarget deletedTarget() {
+    SendDestination deletedTarget() {
         for (DestinationSends part : parts) {
             if (part.target() != null && part.target().isDeleted()) {
                 return part.target();
@@ -111,7 +111,7 @@ public final class LargeTransaction {
         return null;
     }
 
-    void audit(StateAudit audit) {
+    void audit(ReferenceCountCheck audit) {
         parts.forEach(part -> audit.addUnserved(part.messages()));
     }
 }

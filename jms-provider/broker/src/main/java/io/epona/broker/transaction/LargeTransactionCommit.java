@@ -1,16 +1,16 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationAuthorizer;
-import io.epona.broker.destination.SendTarget;
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.LargeTransactionEffects;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.LargeTransactionRecordEncoder;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -24,20 +24,20 @@ import java.util.Map;
  * is durable.
  */
 final class LargeTransactionCommit {
-    private final TransactionResources space;
+    private final TransactionDependencies space;
     private final LargeTransaction transaction;
     /** Null if the sender is no longer known. */
-    private final SenderIdentity sender;
+    private final SendingConnectionIdentity sender;
 
     private final Route[] routes;
     private final List<MessageQueue> room = new ArrayList<>();
     /** Messages that a selector keeps out of a queue. */
     private final Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
 
-    private record Route(SendTarget target, List<MessageQueue> queues) {}
+    private record Route(SendDestination target, List<MessageQueue> queues) {}
 
     /** Resolves the targets. This may create destinations, so no record group may be open. */
-    LargeTransactionCommit(TransactionResources space, LargeTransaction transaction, SenderIdentity sender) {
+    LargeTransactionCommit(TransactionDependencies space, LargeTransaction transaction, SendingConnectionIdentity sender) {
         assert !space.stores().effects().isGroupOpen();
         this.space = space;
         this.transaction = transaction;
@@ -53,7 +53,7 @@ final class LargeTransactionCommit {
         IntArrayList pairs = new IntArrayList();
         IntArrayList destinations = new IntArrayList();
         for (DestinationSends part : transaction.parts()) {
-            SendTarget target = routes[part.ordinal()].target();
+            SendDestination target = routes[part.ordinal()].target();
             if (target != null) {
                 space.publisher().onPublished(target, part.messages().messageCount());
                 destinations.addInt(target.number());
@@ -67,7 +67,7 @@ final class LargeTransactionCommit {
         }
         long shift = space.publisher().takeNumber();
         space.publisher().resumeAfter(shift + transaction.lastOrdinal());
-        new LargeTransactionEffects(space.stores().effects()).committed(transaction.number(), shift, pairs, false);
+        new LargeTransactionRecordEncoder(space.stores().effects()).committed(transaction.number(), shift, pairs, false);
         long position = space.stores().effects().lastPosition();
         LargeTransactionIterator walk = new LargeTransactionIterator(transaction.parts());
         while (walk.next()) {
@@ -81,7 +81,7 @@ final class LargeTransactionCommit {
     }
 
     private Route route(DestinationSends part) {
-        SendTarget target = part.target();
+        SendDestination target = part.target();
         try {
             if (target == null || target.isDeleted()) {
                 StoredMessage first = firstIntact(part);
@@ -92,7 +92,7 @@ final class LargeTransactionCommit {
             }
             // Unfiltered: selectors are evaluated per message.
             return new Route(target, List.copyOf(target.queues()));
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             // The send was accepted earlier, so its destination has since been forbidden or deleted.
             space.publisher().logRejection("large transaction", e);
             return new Route(null, List.of());
@@ -125,7 +125,7 @@ final class LargeTransactionCommit {
         }
         space.stores().references().release(chunk, index);
         boolean isSpilled =
-                QueueEntryAttributes.isSpilled(chunk.traits(index)) || !MessagePublisher.hasDurableQueue(queues);
+                QueueEntryAttributes.isSpilled(chunk.traits(index)) || !SentMessageRouter.hasDurableQueue(queues);
         int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
         long group = MessageGroupKey.asSent(chunk.group(index));
         for (int i = 0; i < queues.size(); i++) {

@@ -1,7 +1,7 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.destination.SendTarget;
-import io.epona.broker.history.HistoryMetadata;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
@@ -10,16 +10,16 @@ import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.QueueHeapEstimator;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.selector.MessageGroupReader;
-import io.epona.broker.store.EffectWriter;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.store.LargeTransactionEffects;
-import io.epona.broker.store.LargeTransactionEffects.PendingFields;
-import io.epona.broker.store.LogReferences;
-import io.epona.broker.store.MessageRecord;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.LargeTransactionRecordEncoder;
+import io.epona.broker.store.LargeTransactionRecordEncoder.PendingFields;
+import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
@@ -41,10 +41,10 @@ public final class LargeTransactionStore implements JournaledState {
     private static final long NONE = -1;
     private static final IntArrayList NO_ROUTES = new IntArrayList();
 
-    private final EffectWriter effects;
-    private final LogReferences references;
-    private final HistoryMetadata history;
-    private final LargeTransactionEffects pending;
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
+    private final MessageHistoryMetadata history;
+    private final LargeTransactionRecordEncoder pending;
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     private final Long2ObjectHashMap<LargeTransaction> byNumber = new Long2ObjectHashMap<>();
@@ -54,11 +54,11 @@ public final class LargeTransactionStore implements JournaledState {
     /** The positions of those transactions' commit records. */
     private final Long2LongHashMap positions = new Long2LongHashMap(NONE);
 
-    public LargeTransactionStore(EffectWriter effects, LogReferences references, HistoryMetadata history) {
+    public LargeTransactionStore(JournalEffectWriter effects, JournalReferenceCounts references, MessageHistoryMetadata history) {
         this.history = history;
         this.effects = effects;
         this.references = references;
-        this.pending = new LargeTransactionEffects(effects);
+        this.pending = new LargeTransactionRecordEncoder(effects);
     }
 
     /** @param number must not be used by any message or other transaction */
@@ -70,7 +70,7 @@ public final class LargeTransactionStore implements JournaledState {
     }
 
     /** Journals a message, which stays invisible until the transaction commits. */
-    void store(LargeTransaction transaction, SendTarget target, StoredMessage message) {
+    void store(LargeTransaction transaction, SendDestination target, StoredMessage message) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         long group = groups.groupOf(encoded);
         boolean isSpilled = target.number() == 0 || !encoded.isPersistent();
@@ -97,7 +97,7 @@ public final class LargeTransactionStore implements JournaledState {
     public void count(HeapBudget.Tally tally) {
         for (LargeTransaction transaction : byNumber.values()) {
             for (DestinationSends part : transaction.parts()) {
-                tally.add(HeapSizes.DESTINATION);
+                tally.add(ObjectSizeEstimates.DESTINATION);
                 QueueHeapEstimator.count(part.messages(), tally::add);
             }
         }
@@ -174,8 +174,8 @@ public final class LargeTransactionStore implements JournaledState {
     }
 
     @Override
-    public List<Consumer<EffectWriter>> checkpointSteps() {
-        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         for (LargeTransaction transaction : byNumber.values()) {
             for (DestinationSends part : transaction.parts()) {
                 for (int priority = 0; priority < MessageQueue.PRIORITIES; priority++) {
@@ -184,7 +184,7 @@ public final class LargeTransactionStore implements JournaledState {
             }
         }
         shifts.forEachLong((number, shift) ->
-                statements.add(to -> new LargeTransactionEffects(to).committed(number, shift, NO_ROUTES, true)));
+                statements.add(to -> new LargeTransactionRecordEncoder(to).committed(number, shift, NO_ROUTES, true)));
         return statements;
     }
 
@@ -193,13 +193,13 @@ public final class LargeTransactionStore implements JournaledState {
             LargeTransaction transaction,
             DestinationSends part,
             int priority,
-            List<Consumer<EffectWriter>> statements) {
+            List<Consumer<JournalEffectWriter>> statements) {
         QueueEntryChunk run = part.messages().chunkAfter(priority, 0);
         while (run != null) {
             QueueEntryChunk stated = run;
             statements.add(to -> {
                 if (find(transaction.number()) == transaction) {
-                    new LargeTransactionEffects(to).indexed(transaction.number(), part.destination(), priority, stated);
+                    new LargeTransactionRecordEncoder(to).indexed(transaction.number(), part.destination(), priority, stated);
                 }
             });
             run = part.messages().chunkAfter(priority, run.number(run.size() - 1));
@@ -213,7 +213,7 @@ public final class LargeTransactionStore implements JournaledState {
 
     /** A commit is not rewritten: compaction copies the transaction's messages individually, with their numbers. */
     @Override
-    public boolean rewriteBefore(long position, EffectWriter to, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter to, int limit) {
         return true;
     }
 
@@ -239,7 +239,7 @@ public final class LargeTransactionStore implements JournaledState {
      * @param priority the message's priority
      * @param position the record's position
      */
-    public void relocate(LargeTransaction transaction, MessageRecord record, int priority, long position) {
+    public void relocate(LargeTransaction transaction, JournalMessageRecord record, int priority, long position) {
         StoredMessage message = record.stored();
         QueueEntryVisitor relocation = (chunk, index) -> {
             if (chunk.position(index) == position) {
@@ -258,7 +258,7 @@ public final class LargeTransactionStore implements JournaledState {
     }
 
     /** Reports transactions that no session or branch has added to the audit: their segments would never be dropped. */
-    public void audit(StateAudit audit) {
+    public void audit(ReferenceCountCheck audit) {
         for (LargeTransaction transaction : byNumber.values()) {
             if (!transaction.parts().stream().allMatch(part -> audit.has(part.messages()))) {
                 audit.report("large transaction has no owner: transaction=" + transaction.number());

@@ -1,13 +1,13 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.destination.SendTarget;
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.HeapBudget.Use;
-import io.epona.broker.runtime.HeapSizes;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -21,11 +21,11 @@ import java.util.Set;
 public final class TransactionSendBuffer {
     private static final int EXACT_FAN_OUT_PARTS = 64;
 
-    private final TransactionResources space;
+    private final TransactionDependencies space;
     private final InMemoryMessageStore memory;
     private final NioBuffer content = new NioBuffer();
     private final LongArrayList slots = new LongArrayList();
-    private final List<SendTarget> targets = new ArrayList<>();
+    private final List<SendDestination> targets = new ArrayList<>();
     /** Holds all sends once they are spilled to the journal; null until then. */
     private LargeTransaction large;
 
@@ -37,15 +37,15 @@ public final class TransactionSendBuffer {
     private ErrorCode failure;
     private String failureText = "";
 
-    public TransactionSendBuffer(TransactionResources space) {
+    public TransactionSendBuffer(TransactionDependencies space) {
         this.space = space;
         this.memory = space.stores().memory();
     }
 
-    public void add(SendTarget target, StoredMessage message) {
+    public void add(SendDestination target, StoredMessage message) {
         sendCount++;
         length += message.length();
-        fanOutBytes += (long) HeapSizes.ENTRY * Math.max(0, queueCount(target, message) - 1);
+        fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount(target, message) - 1);
         if (failure == null && large == null && (length > space.memoryLimit() || memory.isFull())) {
             if (space.canSpill() && !space.throttle().hasRoomFor(length)) {
                 fail(ErrorCode.RESOURCES_EXHAUSTED, space.throttle().describeFullDisk());
@@ -66,7 +66,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Selectors are evaluated an extra time only when assuming that all match would matter to the heap budget. */
-    private int queueCount(SendTarget target, StoredMessage message) {
+    private int queueCount(SendDestination target, StoredMessage message) {
         boolean isExact =
                 target.isSelective() && fanOutBytes > space.throttle().heap().limit() / EXACT_FAN_OUT_PARTS;
         return (isExact ? target.selected(message, null, new ArrayList<>()) : target.queues()).size();
@@ -80,7 +80,7 @@ public final class TransactionSendBuffer {
         if (failure == null && fanOutBytes > 0) {
             try {
                 space.throttle().heap().charge(isConsuming ? Use.DRAINING : Use.STORAGE, fanOutBytes);
-            } catch (RejectedException e) {
+            } catch (RequestRejectedException e) {
                 fail(e.code(), e.getMessage());
             }
         }
@@ -140,8 +140,8 @@ public final class TransactionSendBuffer {
     }
 
     /** The targets of the sends. */
-    public Set<SendTarget> targets() {
-        Set<SendTarget> all = new LinkedHashSet<>(targets);
+    public Set<SendDestination> targets() {
+        Set<SendDestination> all = new LinkedHashSet<>(targets);
         if (large != null) {
             large.parts().stream()
                     .map(LargeTransaction.DestinationSends::target)
@@ -171,7 +171,7 @@ public final class TransactionSendBuffer {
     }
 
     /** A target that has been deleted since the send, or null. */
-    public SendTarget deletedTarget() {
+    public SendDestination deletedTarget() {
         for (int i = 0; i < targets.size(); i++) {
             if (targets.get(i).isDeleted()) {
                 return targets.get(i);
@@ -181,7 +181,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Publishes the sends, within a record group that the caller ends. */
-    public void publish(SenderIdentity sender) {
+    public void publish(SendingConnectionIdentity sender) {
         for (int i = 0; i < slots.size(); i++) {
             space.publisher().publish(targets.get(i), stored(i), sender, null, false);
         }
@@ -192,7 +192,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Transfers the sends to an XA branch. */
-    void moveTo(XaBranchWork work, SenderIdentity sender) {
+    void moveTo(XaBranchWork work, SendingConnectionIdentity sender) {
         work.addFanOut(fanOutBytes);
         for (int i = 0; i < slots.size(); i++) {
             work.addSent(slots.getLong(i), new XaBranchWork.XaBranchSend(targets.get(i), sender));
@@ -232,7 +232,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Adds the references that the sends hold to the audit. */
-    public void audit(StateAudit audit) {
+    public void audit(ReferenceCountCheck audit) {
         slots.forEachLong(audit::addSlot);
         if (large != null) {
             large.audit(audit);

@@ -2,7 +2,7 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.store.BranchEffects.BranchOrigin;
+import io.epona.broker.store.XaBranchRecordEncoder.BranchOrigin;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -35,7 +35,7 @@ public final class XaBranch {
     private final XaBranchWork work;
     private final Set<XaBranchPart> parts = new HashSet<>();
     private final Set<Long> producers = new LinkedHashSet<>();
-    private final Set<XaBranchParticipant> associatedSessions = new LinkedHashSet<>();
+    private final Set<XaParticipantSession> associatedSessions = new LinkedHashSet<>();
     private XaBranchState state = XaBranchState.ACTIVE;
     private BrokerEventLoop.Timer timer;
     private int rollbackCode;
@@ -100,18 +100,18 @@ public final class XaBranch {
     }
 
     /** Whether the prepare record has room for this session. */
-    boolean hasRoomFor(XaBranchParticipant session) {
+    boolean hasRoomFor(XaParticipantSession session) {
         return producers.size() < Protocol.MAX_GROUP_COUNT || involves(session.producerId());
     }
 
     /** Associates a session with the branch. */
-    void enter(XaBranchParticipant session) {
+    void enter(XaParticipantSession session) {
         associatedSessions.add(session);
         producers.add(session.producerId());
         work.resumeGroups(session);
     }
 
-    void leave(XaBranchParticipant session) {
+    void leave(XaParticipantSession session) {
         if (associatedSessions.remove(session)) {
             work.holdGroups();
         }

@@ -1,15 +1,15 @@
 package io.epona.broker.transaction;
 
 import io.epona.broker.delivery.RedeliveryHandler;
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.BranchEffects;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -27,15 +27,15 @@ import org.slf4j.LoggerFactory;
 public final class XaBranchAssociations {
     private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchAssociations.class);
 
-    private final CoreSettings settings;
-    private final TransactionResources space;
+    private final BrokerCoreSettings settings;
+    private final TransactionDependencies space;
     private final XaBranchStore store;
     private final BrokerEventLoop loop;
     private final RedeliveryHandler returns;
 
     public XaBranchAssociations(
-            CoreSettings settings,
-            TransactionResources space,
+            BrokerCoreSettings settings,
+            TransactionDependencies space,
             XaBranchStore store,
             BrokerEventLoop loop,
             RedeliveryHandler returns) {
@@ -75,7 +75,7 @@ public final class XaBranchAssociations {
         return store;
     }
 
-    public XaBranchResult start(XaBranchParticipant session, XaStartRequest start) {
+    public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
         XaAssociation former = session.association();
         if (former != null) {
             leave(session);
@@ -94,15 +94,15 @@ public final class XaBranchAssociations {
         };
     }
 
-    private XaBranchResult begin(XaBranchParticipant session, XaStartRequest start, XaBranch known) {
+    private XaBranchResult begin(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(start.xid());
         if (known != null || outcome != null && outcome.isHeuristic()) {
             return new XaBranchResult(XAException.XAER_DUPID, "branch exists: xid=" + start.xid());
         }
         store.outcomes().remove(start.xid());
         try {
-            space.throttle().heap().charge(HeapBudget.Use.CLIENT, HeapSizes.BRANCH);
-        } catch (RejectedException e) {
+            space.throttle().heap().charge(HeapBudget.Use.CLIENT, ObjectSizeEstimates.BRANCH);
+        } catch (RequestRejectedException e) {
             // A client may continue without awaiting this response. Its work is discarded, and the branch stays
             // unknown.
             session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
@@ -112,7 +112,7 @@ public final class XaBranchAssociations {
         return XaBranchResult.OK;
     }
 
-    private XaBranchResult join(XaBranchParticipant session, XaStartRequest start, XaBranch known) {
+    private XaBranchResult join(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         if (known == null) {
             return XaBranchResult.UNKNOWN;
         } else if (known.is(XaBranch.XaBranchState.PREPARED)) {
@@ -125,7 +125,7 @@ public final class XaBranchAssociations {
     }
 
     /** A resuming client replays the work from before it was disconnected, whether or not the broker has it. */
-    private XaBranchResult replay(XaBranchParticipant session, XaStartRequest start, XaBranch known) {
+    private XaBranchResult replay(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         if (known == null && store.outcomes().find(start.xid()) != null) {
             session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
         } else {
@@ -134,22 +134,22 @@ public final class XaBranchAssociations {
         return XaBranchResult.OK;
     }
 
-    private static XaBranch.XaBranchPart part(XaBranchParticipant session, int number) {
+    private static XaBranch.XaBranchPart part(XaParticipantSession session, int number) {
         return new XaBranch.XaBranchPart(session.producerId(), number);
     }
 
-    private XaBranch create(XaBranchParticipant session, XaStartRequest start) {
+    private XaBranch create(XaParticipantSession session, XaStartRequest start) {
         long timeoutMs = start.timeoutMs() == 0 ? settings.transactions().timeoutMs() : start.timeoutMs();
-        SenderIdentity sender = session.sender();
-        BranchEffects.BranchOrigin origin =
-                new BranchEffects.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
+        SendingConnectionIdentity sender = session.sender();
+        XaBranchRecordEncoder.BranchOrigin origin =
+                new XaBranchRecordEncoder.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
         XaBranch branch = new XaBranch(start.xid(), origin, timeoutMs, store.newWork());
         branch.startTimer(loop.schedule(timeoutMs, () -> onTimeout(branch)));
         store.add(branch);
         return branch;
     }
 
-    private void enter(XaBranchParticipant session, XaStartRequest start, XaBranch branch) {
+    private void enter(XaParticipantSession session, XaStartRequest start, XaBranch branch) {
         if (branch.is(XaBranch.XaBranchState.ACTIVE) && !branch.hasRoomFor(session)) {
             rollBack(branch, XAException.XA_RBOTHER, "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT);
         }
@@ -186,7 +186,7 @@ public final class XaBranchAssociations {
         branch.startTimer(loop.schedule(settings.transactions().outcomeRetentionMs(), () -> store.remove(branch)));
     }
 
-    public XaBranchResult end(XaBranchParticipant session, XaEndRequest end) {
+    public XaBranchResult end(XaParticipantSession session, XaEndRequest end) {
         XaAssociation association = session.association();
         if (association == null || !association.xid().equals(end.xid())) {
             return endedBefore(session, end);
@@ -210,7 +210,7 @@ public final class XaBranchAssociations {
         return answer;
     }
 
-    private XaBranchResult endedBefore(XaBranchParticipant session, XaEndRequest end) {
+    private XaBranchResult endedBefore(XaParticipantSession session, XaEndRequest end) {
         XaBranch branch = store.find(end.xid());
         if (branch == null) {
             return XaBranchResult.UNKNOWN;
@@ -225,13 +225,13 @@ public final class XaBranchAssociations {
                 : XaBranchResult.protocol("session is not associated with the branch: xid=" + end.xid());
     }
 
-    private static void requeue(XaBranchParticipant session, XaEndRequest end) {
+    private static void requeue(XaParticipantSession session, XaEndRequest end) {
         for (DeliveryIdRange range : end.ranges()) {
             session.requeue(range);
         }
     }
 
-    private XaBranchResult transferWork(XaBranchParticipant session, XaEndRequest end, XaBranch branch) {
+    private XaBranchResult transferWork(XaParticipantSession session, XaEndRequest end, XaBranch branch) {
         for (DeliveryIdRange range : end.ranges()) {
             session.transferTo(range, branch.work());
         }
@@ -272,7 +272,7 @@ public final class XaBranchAssociations {
     }
 
     /** Ends a session's association with its branch. */
-    private static void leave(XaBranchParticipant session) {
+    private static void leave(XaParticipantSession session) {
         XaAssociation association = session.association();
         session.associate(null);
         if (association != null && association.branch() != null) {
@@ -281,7 +281,7 @@ public final class XaBranchAssociations {
     }
 
     /** Called when a session resumes on a new socket. It then replays the work that it has not transferred. */
-    public void onReopened(XaBranchParticipant session) {
+    public void onReopened(XaParticipantSession session) {
         XaAssociation association = session.association();
         leave(session);
         XaBranch branch = association == null ? null : association.branch();
@@ -294,7 +294,7 @@ public final class XaBranchAssociations {
     }
 
     /** Called when a session has closed. Rolls back the unprepared branches that involve it. */
-    public void onEnded(XaBranchParticipant session) {
+    public void onEnded(XaParticipantSession session) {
         leave(session);
         for (XaBranch branch : store.all().toArray(new XaBranch[0])) {
             if (branch.is(XaBranch.XaBranchState.ACTIVE) && branch.involves(session.producerId())) {
@@ -304,7 +304,7 @@ public final class XaBranchAssociations {
     }
 
     /** Whether a message that the session claims to hold was consumed by a branch that involves the session. */
-    public boolean holds(XaBranchParticipant session, MessageQueue queue, long messageNumber) {
+    public boolean holds(XaParticipantSession session, MessageQueue queue, long messageNumber) {
         return store.holds(session.producerId(), queue, messageNumber);
     }
 }

@@ -1,18 +1,18 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.LockedMessages;
+import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.delivery.MessageRemover;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.BranchEffects;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
@@ -31,17 +31,17 @@ import org.slf4j.LoggerFactory;
 public final class XaBranchCompleter {
     private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchCompleter.class);
 
-    private final TransactionResources space;
+    private final TransactionDependencies space;
     private final MessageRemover removal;
     private final RedeliveryHandler returns;
     private final XaBranchAssociations branches;
     private final XaBranchStore store;
-    private final BranchEffects effects;
+    private final XaBranchRecordEncoder effects;
     private final DestinationRegistry destinations;
 
     public XaBranchCompleter(
             XaBranchAssociations branches,
-            TransactionResources space,
+            TransactionDependencies space,
             DestinationRegistry destinations,
             MessageRemover removal,
             RedeliveryHandler returns) {
@@ -51,7 +51,7 @@ public final class XaBranchCompleter {
         this.removal = removal;
         this.returns = returns;
         this.store = branches.store();
-        this.effects = new BranchEffects(space.stores().effects());
+        this.effects = new XaBranchRecordEncoder(space.stores().effects());
     }
 
     /** @param parts how many parts the branch has according to the client */
@@ -225,7 +225,7 @@ public final class XaBranchCompleter {
     /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
     private void apply(XaBranch branch, BranchOutcome outcome) {
         // Route first: recreating a force-deleted destination writes a record group of its own.
-        Queue<SendTarget> targets = new ArrayDeque<>();
+        Queue<SendDestination> targets = new ArrayDeque<>();
         branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
         List<LargeTransactionCommit> larges = branch.work().spilledSends().stream()
                 .map(large -> new LargeTransactionCommit(space, large.transaction(), large.sender()))
@@ -240,22 +240,22 @@ public final class XaBranchCompleter {
         complete(branch, outcome);
     }
 
-    private void remove(MessageQueue queue, LockedMessages messages) {
+    private void remove(MessageQueue queue, XaLockedMessages messages) {
         LongArrayList removed = new LongArrayList();
         messages.forEach((chunk, index) -> removal.remove(queue, chunk, index, removed));
         space.stores().effects().messagesRemoved(queue.number(), removed, false);
     }
 
     /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
-    private SendTarget route(StoredMessage message, XaBranchWork.XaBranchSend send) {
-        SendTarget target = send.target();
+    private SendDestination route(StoredMessage message, XaBranchWork.XaBranchSend send) {
+        SendDestination target = send.target();
         try {
             return target == null || target.isDeleted()
                     ? space.publisher().route(message, null, DestinationAuthorizer.BROKER)
                     : target;
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             space.publisher().logRejection("prepared transaction", e);
-            return SendTarget.NOWHERE;
+            return SendDestination.NOWHERE;
         }
     }
 

@@ -2,13 +2,13 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SendTarget;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.runtime.RejectedException;
-import io.epona.broker.store.DamageReports;
-import io.epona.broker.store.EffectWriter.StoredMessage;
-import io.epona.broker.store.MessageRewriter;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.PendingCorruptionReports;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.EncodedMessageCopier;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 
 /** Dead-letters the sends of a prepared branch, within a record group that the caller ends. */
 final class XaBranchDeadLetterSender {
-    private final TransactionResources space;
+    private final TransactionDependencies space;
     private final DestinationRegistry destinations;
-    private final MessageRewriter rewriter = new MessageRewriter();
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
     private final EncodedMessage encoded = new EncodedMessage();
 
-    XaBranchDeadLetterSender(TransactionResources space, DestinationRegistry destinations) {
+    XaBranchDeadLetterSender(TransactionDependencies space, DestinationRegistry destinations) {
         this.space = space;
         this.destinations = destinations;
     }
@@ -30,9 +30,9 @@ final class XaBranchDeadLetterSender {
     /** Returns false, and sends nothing, if a message has no dead-letter queue. */
     boolean deadLetter(XaBranch branch) {
         // Route first: creating a queue writes a record group of its own.
-        Queue<SendTarget> targets = new ArrayDeque<>();
+        Queue<SendDestination> targets = new ArrayDeque<>();
         forEach(branch, message -> targets.add(targetOf(message)), false);
-        if (targets.contains(SendTarget.NOWHERE)) {
+        if (targets.contains(SendDestination.NOWHERE)) {
             return false;
         }
         forEach(branch, message -> send(message, targets.remove()), true);
@@ -46,7 +46,7 @@ final class XaBranchDeadLetterSender {
             if (message.isIntact()) {
                 visitor.accept(message);
             } else if (isLast) {
-                space.stores().damage().report(new DamageReports.Orphan(-1, message.bytes()));
+                space.stores().damage().report(new PendingCorruptionReports.Orphan(-1, message.bytes()));
             }
         });
         for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
@@ -63,7 +63,7 @@ final class XaBranchDeadLetterSender {
         }
     }
 
-    private SendTarget targetOf(StoredMessage message) {
+    private SendDestination targetOf(StoredMessage message) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         String queue =
                 destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
@@ -72,13 +72,13 @@ final class XaBranchDeadLetterSender {
                 destinations.deadLetterQueue(queue);
                 return destinations.target(queue, true, DestinationAuthorizer.BROKER);
             }
-        } catch (RejectedException e) {
+        } catch (RequestRejectedException e) {
             space.publisher().logRejection("undecided transaction", e);
         }
-        return SendTarget.NOWHERE;
+        return SendDestination.NOWHERE;
     }
 
-    private void send(StoredMessage message, SendTarget target) {
+    private void send(StoredMessage message, SendDestination target) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put("JMS_Epona_DeadLetterCause", "undecided");

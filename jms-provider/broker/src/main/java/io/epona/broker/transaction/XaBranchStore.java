@@ -1,15 +1,15 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.MessagePublisher;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapSizes;
-import io.epona.broker.store.BranchEffects;
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +43,7 @@ public final class XaBranchStore implements JournaledState {
     private final EpochClock clock;
 
     public XaBranchStore(
-            CoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
+            BrokerCoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
         this.transactions = transactions;
         this.outcomes = new XaOutcomeTable(
                 settings.limits().outcomes(), settings.transactions().outcomeRetentionMs());
@@ -66,7 +66,7 @@ public final class XaBranchStore implements JournaledState {
      */
     public void count(HeapBudget.Tally tally) {
         for (XaBranch branch : byXid.values()) {
-            tally.addClient(HeapSizes.BRANCH);
+            tally.addClient(ObjectSizeEstimates.BRANCH);
             tally.add(branch.work().fanOutBytes());
         }
     }
@@ -127,7 +127,7 @@ public final class XaBranchStore implements JournaledState {
     }
 
     /** How many messages prepared branches will add to a queue when they commit. */
-    public long countPreparedFor(MessageQueue queue, MessagePublisher publisher) {
+    public long countPreparedFor(MessageQueue queue, SentMessageRouter publisher) {
         long[] count = {0};
         for (XaBranch branch : recorded) {
             branch.work()
@@ -156,12 +156,12 @@ public final class XaBranchStore implements JournaledState {
     }
 
     /** Journals a branch's sends and acknowledgements, and its prepare. */
-    void recordPrepared(XaBranch branch, EffectWriter effects) {
-        writePrepared(branch, new BranchEffects(effects));
+    void recordPrepared(XaBranch branch, JournalEffectWriter effects) {
+        writePrepared(branch, new XaBranchRecordEncoder(effects));
         recordedAt(branch, effects.groupPosition(), effects.lastPosition());
     }
 
-    private void writePrepared(XaBranch branch, BranchEffects to) {
+    private void writePrepared(XaBranch branch, XaBranchRecordEncoder to) {
         branch.work().forEachSent((message, send) -> to.sent(branch.number(), message));
         branch.work()
                 .spilledSends()
@@ -175,12 +175,12 @@ public final class XaBranchStore implements JournaledState {
     }
 
     @Override
-    public List<Consumer<EffectWriter>> checkpointSteps() {
-        List<Consumer<EffectWriter>> statements = new ArrayList<>();
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         for (XaBranch branch : recorded) {
             statements.add(to -> {
                 if (find(branch.xid()) == branch) {
-                    writePrepared(branch, new BranchEffects(to));
+                    writePrepared(branch, new XaBranchRecordEncoder(to));
                 }
             });
         }
@@ -192,7 +192,7 @@ public final class XaBranchStore implements JournaledState {
 
     /** See {@link JournaledState#rewriteBefore}. A large branch counts several times against the limit. */
     @Override
-    public boolean rewriteBefore(long position, EffectWriter effects, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         int left = limit;
         XaBranch branch = firstBefore(position);
         while (branch != null && left > 0) {
@@ -216,12 +216,12 @@ public final class XaBranchStore implements JournaledState {
         return first == null || first.position() >= position ? null : first;
     }
 
-    private static void write(XaOutcomeTable.XaOutcomeEntry outcome, EffectWriter to) {
-        new BranchEffects(to).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
+    private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter to) {
+        new XaBranchRecordEncoder(to).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
     }
 
     /** Adds the branches' sent and consumed messages to the audit. */
-    public void audit(StateAudit audit) {
+    public void audit(ReferenceCountCheck audit) {
         byXid.values().forEach(branch -> branch.work().audit(audit));
     }
 }

@@ -1,17 +1,17 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.LockedMessages;
+import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SendTarget;
-import io.epona.broker.destination.SenderIdentity;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.StateAudit;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public final class XaBranchWork {
     /** Later sends that did not fit in memory. */
     private final List<SpilledSends> spilledSends = new ArrayList<>();
 
-    private final Map<MessageQueue, LockedMessages> consumed = new LinkedHashMap<>();
+    private final Map<MessageQueue, XaLockedMessages> consumed = new LinkedHashMap<>();
     private long memoryLength;
     private long fanOutBytes;
     /** Whether a consumed message belongs to a group. */
@@ -51,10 +51,10 @@ public final class XaBranchWork {
      * @param target null if it must be resolved again, as after a restart
      * @param sender null until recovery has read who prepared the branch
      */
-    public record XaBranchSend(SendTarget target, SenderIdentity sender) {}
+    public record XaBranchSend(SendDestination target, SendingConnectionIdentity sender) {}
 
     /** One session's sends that are in the journal. */
-    record SpilledSends(LargeTransaction transaction, SenderIdentity sender) {}
+    record SpilledSends(LargeTransaction transaction, SendingConnectionIdentity sender) {}
 
     /** A callback for sent messages. The message is valid only during the call. */
     interface SentVisitor {
@@ -70,7 +70,7 @@ public final class XaBranchWork {
     }
 
     /** Takes ownership of journaled sends. No in-memory send may be added afterwards. */
-    public void addLarge(LargeTransaction transaction, SenderIdentity sender) {
+    public void addLarge(LargeTransaction transaction, SendingConnectionIdentity sender) {
         spilledSends.add(new SpilledSends(transaction, sender));
     }
 
@@ -84,7 +84,7 @@ public final class XaBranchWork {
     }
 
     /** Sets the recovered sender, which {@code noLocal} subscriptions need at commit. */
-    public void restoreSender(SenderIdentity sender) {
+    public void restoreSender(SendingConnectionIdentity sender) {
         XaBranchSend send = new XaBranchSend(null, sender);
         sends.replaceAll(unknown -> send);
     }
@@ -100,7 +100,7 @@ public final class XaBranchWork {
 
     /** Also blocks the message's group: no other transaction may overtake this one, which can still roll back. */
     public void addConsumed(MessageQueue queue, QueueEntryChunk chunk, int index) {
-        consumed.computeIfAbsent(queue, key -> new LockedMessages()).add(chunk, index);
+        consumed.computeIfAbsent(queue, key -> new XaLockedMessages()).add(chunk, index);
         hasGroups |= chunk.group(index) != MessageGroupKey.NONE;
         chunk.holdGroup(index);
     }
@@ -139,7 +139,7 @@ public final class XaBranchWork {
     }
 
     /** A target that has been deleted since the send, or null. */
-    SendTarget deletedTarget() {
+    SendDestination deletedTarget() {
         for (XaBranchSend send : sends) {
             if (send.target() != null && send.target().isDeleted()) {
                 return send.target();
@@ -155,7 +155,7 @@ public final class XaBranchWork {
 
     /** The closed gate of one of the branch's destinations, or null. */
     DestinationSendGate closedGate() {
-        Set<SendTarget> targets = new LinkedHashSet<>();
+        Set<SendDestination> targets = new LinkedHashSet<>();
         sends.forEach(send -> targets.add(send.target()));
         spilledSends.forEach(large -> large.transaction().parts().forEach(part -> targets.add(part.target())));
         targets.remove(null);
@@ -164,14 +164,14 @@ public final class XaBranchWork {
 
     public int consumedCount() {
         int count = 0;
-        for (LockedMessages messages : consumed().values()) {
+        for (XaLockedMessages messages : consumed().values()) {
             count += messages.count();
         }
         return count;
     }
 
     boolean holds(MessageQueue queue, long messageNumber) {
-        LockedMessages messages = consumed().get(queue);
+        XaLockedMessages messages = consumed().get(queue);
         return messages != null && messages.contains(messageNumber);
     }
 
@@ -185,7 +185,7 @@ public final class XaBranchWork {
     }
 
     /** The consumed messages by queue, excluding queues that have been deleted. */
-    Map<MessageQueue, LockedMessages> consumed() {
+    Map<MessageQueue, XaLockedMessages> consumed() {
         consumed.keySet().removeIf(MessageQueue::isDiscarded);
         return consumed;
     }
@@ -210,7 +210,7 @@ public final class XaBranchWork {
         clear();
     }
 
-    void audit(StateAudit audit) {
+    void audit(ReferenceCountCheck audit) {
         slots.forEachLong(audit::addSlot);
         spilledSends.forEach(large -> large.transaction().audit(audit));
         consumed.forEach((queue, messages) -> {

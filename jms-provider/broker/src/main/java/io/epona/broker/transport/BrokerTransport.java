@@ -9,7 +9,7 @@ import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.TlsAcceptor;
-import io.epona.protocol.transport.TransportBudgets;
+import io.epona.protocol.transport.SocketResourceBudgets;
 import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
@@ -46,8 +46,8 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final Runnable durable = this::durable;
     private final DutyCycleScheduler cycles;
     private final Budgets budgets;
-    private final TransportBudgets socketBudgets;
-    private final OutboundBackpressure backpressure;
+    private final SocketResourceBudgets socketBudgets;
+    private final DeliveryBackpressure backpressure;
 
     private BrokerCore core;
     private final List<Channel> serverChannels = new ArrayList<>();
@@ -69,9 +69,9 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         this.cycles = new DutyCycleScheduler(loop, () -> guard(this::endCycle));
         this.onFailed = onFailed;
         this.budgets = budgets;
-        this.socketBudgets = new TransportBudgets(
-                loop, budgets.sockets(hasTls), budgets.socketBuffers(), TransportBudgets.STALL_TIMEOUT_MS);
-        this.backpressure = new OutboundBackpressure(socketBudgets.outbound(), this);
+        this.socketBudgets = new SocketResourceBudgets(
+                loop, budgets.sockets(hasTls), budgets.socketBuffers(), SocketResourceBudgets.STALL_TIMEOUT_MS);
+        this.backpressure = new DeliveryBackpressure(socketBudgets.outbound(), this);
     }
 
     /** Starts the core on the event loop. */

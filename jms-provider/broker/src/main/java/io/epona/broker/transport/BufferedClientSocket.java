@@ -4,8 +4,8 @@ import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.transport.CachePrefetcher;
-import io.epona.protocol.transport.FrameBuffer;
+import io.epona.protocol.transport.FrameCpuPrefetcher;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import java.util.List;
@@ -18,15 +18,15 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     private final BrokerTransport transport;
     private final FrameLink link;
-    private final OutboundBackpressure backpressure;
-    private final FrameBuffer frames;
+    private final DeliveryBackpressure backpressure;
+    private final OutgoingFrameBuffer frames;
 
     private ClientSocketHandler handler;
     private boolean isDirty;
     private boolean isHeldUp;
     private boolean isClosed;
 
-    BufferedClientSocket(BrokerTransport transport, FrameLink link, OutboundBackpressure backpressure) {
+    BufferedClientSocket(BrokerTransport transport, FrameLink link, DeliveryBackpressure backpressure) {
         this.transport = transport;
         this.link = link;
         this.backpressure = backpressure;
@@ -135,7 +135,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     @Override
-    public CachePrefetcher cachePrefetcher() {
+    public FrameCpuPrefetcher cachePrefetcher() {
         return transport.isRunning() ? handler.outlook() : null;
     }
 

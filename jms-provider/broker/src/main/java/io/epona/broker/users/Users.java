@@ -1,6 +1,6 @@
 package io.epona.broker.users;
 
-import io.epona.protocol.scram.ScramDecoys;
+import io.epona.protocol.scram.ScramUnknownUserDecoys;
 import io.epona.protocol.scram.ScramVerifier;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class Users {
     /** Null if there is no permissions file. */
     private final PermissionRules rights;
 
-    private final ScramDecoys decoys;
+    private final ScramUnknownUserDecoys decoys;
 
     private Users(Map<String, User> byName, boolean isConfigured, boolean isAnonymousAllowed, PermissionRules rights) {
         this.byName = byName;
@@ -37,7 +37,7 @@ public final class Users {
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse(ScramVerifier.DEFAULT_ITERATIONS);
-        decoys = new ScramDecoys(iterations);
+        decoys = new ScramUnknownUserDecoys(iterations);
     }
 
     /** Returns the configuration without users, in which every client is accepted and has all permissions. */

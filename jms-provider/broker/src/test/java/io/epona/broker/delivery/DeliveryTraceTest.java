@@ -3,7 +3,7 @@ package io.epona.broker.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.delivery.DeliveryTrace.DeliveryTraceEvent;
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
@@ -42,7 +42,7 @@ class DeliveryTraceTest implements DurabilityListener {
                 DestinationLimits.NONE,
                 Retention.NONE,
                 new Tracking(List.of(), trace));
-        return new DeliveryTrace(new VolatileJournal(this), () -> 1, new DestinationPolicies(settings), LIMIT);
+        return new DeliveryTrace(new VolatileJournal(this), () -> 1, new DestinationPolicyResolver(settings), LIMIT);
     }
 
     private DeliveryTraceEvent consumer(String name) {

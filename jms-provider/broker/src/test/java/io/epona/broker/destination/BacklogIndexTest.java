@@ -3,18 +3,18 @@ package io.epona.broker.destination;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.ChunkDeadlineHeap;
-import io.epona.broker.queue.HeldMessageLocks;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
+import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryScheduler;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
-import io.epona.broker.store.BrokerMessageEncoder;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.BrokerGeneratedMessageEncoder;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,10 +61,10 @@ class BacklogIndexTest {
 
     private static final class Run implements BacklogIndex.BacklogMessageSource {
         private final Random random;
-        private final DestinationPolicies policies = new DestinationPolicies(DestinationSettings.DEFAULT);
-        private final SendTargetRegistry targets = new SendTargetRegistry(policies, () -> 0);
+        private final DestinationPolicyResolver policies = new DestinationPolicyResolver(DestinationSettings.DEFAULT);
+        private final SendDestinationRegistry targets = new SendDestinationRegistry(policies, () -> 0);
         private final BacklogIndexRegistry backlogs = targets.backlogs();
-        private final BrokerMessageEncoder encoder = new BrokerMessageEncoder();
+        private final BrokerGeneratedMessageEncoder encoder = new BrokerGeneratedMessageEncoder();
         private final List<Entry> entries = new ArrayList<>();
         private final Map<Long, Entry> byNumber = new HashMap<>();
         private final MessageQueue queue;
@@ -73,7 +73,7 @@ class BacklogIndexTest {
         Run(long seed) {
             random = new Random(seed);
             DestinationRegistry destinations =
-                    new DestinationRegistry(null, each -> {}, new ChunkDeadlineHeap(), policies, targets, true);
+                    new DestinationRegistry(null, each -> {}, new QueueChunkDeadlineHeap(), policies, targets, true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
@@ -142,7 +142,7 @@ class BacklogIndexTest {
                 apply(entry, queue::remove);
             } else if (former == State.READY) {
                 entry.state = State.IN_FLIGHT;
-                HeldMessageLocks.lockHeld(queue, entry.number, (chunk, index) -> chunk.countDelivery(index));
+                ReclaimedMessageLocks.lockHeld(queue, entry.number, (chunk, index) -> chunk.countDelivery(index));
             } else if (former == State.IN_FLIGHT && random.nextBoolean()) {
                 entry.state = State.AWAITING_REDELIVERY;
                 apply(entry, (chunk, index) -> queue.delay(chunk, index, LATER_MS));
@@ -151,7 +151,7 @@ class BacklogIndexTest {
                 apply(entry, queue::requeue);
             } else {
                 entry.state = State.READY;
-                apply(entry, (chunk, index) -> QueueEntryScheduler.moveTo(queue, chunk, index, 0));
+                apply(entry, (chunk, index) -> QueueEntryDeadlines.moveTo(queue, chunk, index, 0));
                 if (former == State.NOT_DUE) {
                     arrive(entry, ++lastNumber);
                 }
@@ -207,7 +207,7 @@ class BacklogIndexTest {
         public EncodedMessage read(QueueEntryChunk chunk, int index) {
             Entry entry = byNumber.get(chunk.number(index));
             StoredMessage message = encoder.encode(
-                    new BrokerMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
+                    new BrokerGeneratedMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
             return EncodedMessage.of(message.buffer(), message.offset(), message.length());
         }
 

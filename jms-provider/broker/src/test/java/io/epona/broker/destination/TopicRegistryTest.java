@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.RejectedException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import java.util.List;
 import java.util.Map;
@@ -84,8 +84,8 @@ class TopicRegistryTest {
         topics.checkRoom(second);
         subscribe(second, SubscriptionFilter.ALL);
 
-        assertThrows(RejectedException.class, () -> topics.checkRoom(first));
-        assertThrows(RejectedException.class, () -> topics.checkRoom(topic("a.b")));
+        assertThrows(RequestRejectedException.class, () -> topics.checkRoom(first));
+        assertThrows(RequestRejectedException.class, () -> topics.checkRoom(topic("a.b")));
         topics.checkRoom(topic("other.c.*"));
     }
 

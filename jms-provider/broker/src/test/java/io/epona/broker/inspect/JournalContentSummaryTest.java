@@ -22,7 +22,7 @@ class JournalContentSummaryTest {
 
     private void add(String type, Map<String, Object> fields) {
         position += LENGTH;
-        content.add(new EffectDescription(type, fields), position, LENGTH);
+        content.add(new JournalEffectDescription(type, fields), position, LENGTH);
     }
 
     private void addQueue(long number, String name) {
@@ -180,7 +180,7 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldCountUnknownEffects() {
-        add(EffectReader.UNKNOWN, Map.of("recordType", 99L, "length", 8L));
+        add(JournalEffectDescriber.UNKNOWN, Map.of("recordType", 99L, "length", 8L));
 
         assertEquals(1, content.unknownCount());
     }

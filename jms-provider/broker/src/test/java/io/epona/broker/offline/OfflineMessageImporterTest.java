@@ -8,16 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.OfflineMessageReader;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ class OfflineMessageImporterTest {
     @TempDir
     private Path directory;
 
-    private static ImportedMessage message(String destination, Object... more) throws BadMessageException {
+    private static ImportedMessage message(String destination, Object... more) throws InvalidImportMessageException {
         return new MessageImportEncoder()
                 .write(
                         more.length == 0
@@ -69,8 +69,8 @@ class OfflineMessageImporterTest {
     }
 
     private JournalContentSummary content() throws Exception {
-        Tally tally = new Tally(new JournalContentSummary(), new EffectReader(false));
-        JournalInspection.open(directory).read(tally);
+        Tally tally = new Tally(new JournalContentSummary(), new JournalEffectDescriber(false));
+        ReadOnlyJournalInspector.open(directory).read(tally);
         return tally.content();
     }
 
@@ -114,7 +114,7 @@ class OfflineMessageImporterTest {
 
         try (OfflineMessageImporter open = OfflineMessageImporter.open(directory)) {
             ImportedMessage other = message("topic://news", "subscriptions", subscription("client"));
-            BadMessageException e = assertThrows(BadMessageException.class, () -> open.add(other));
+            InvalidImportMessageException e = assertThrows(InvalidImportMessageException.class, () -> open.add(other));
             assertEquals(
                     "durable subscription belongs to another topic: clientId=client name=ticker topic=news",
                     e.getMessage());
@@ -136,7 +136,7 @@ class OfflineMessageImporterTest {
     void shouldFetchMessagesUntilTheirSegmentIsGone() throws Exception {
         importAll(message("queue://orders"), message("queue://orders", "deliveryCount", 2L));
         JournalContentSummary content = content();
-        List<JournalSegment> segments = JournalInspection.open(directory).segments();
+        List<JournalSegment> segments = ReadOnlyJournalInspector.open(directory).segments();
 
         try (OfflineMessageReader fetch = new OfflineMessageReader(directory, segments)) {
             assertEquals("text", fetch.message(1, content.positionOf(1)).get("body"));
@@ -150,24 +150,24 @@ class OfflineMessageImporterTest {
         }
     }
 
-    private record Tally(JournalContentSummary content, EffectReader reader) implements JournalVisitor {
+    private record Tally(JournalContentSummary content, JournalEffectDescriber reader) implements JournalVisitor {
         @Override
-        public void onRecord(RecordView view) {
+        public void onRecord(JournalRecordView view) {
             content.add(reader.describe(view), view.position(), view.recordLength());
         }
 
         @Override
-        public void onBatch(RecordView view, long syncedPosition) {
+        public void onBatch(JournalRecordView view, long syncedPosition) {
             // Irrelevant to messages.
         }
 
         @Override
-        public void onDamage(JournalDamage damage) {
+        public void onDamage(JournalDamagedRange damage) {
             throw new AssertionError(damage.toString());
         }
 
         @Override
-        public void onLost(RecordView view, boolean isIntact) {
+        public void onLost(JournalRecordView view, boolean isIntact) {
             throw new AssertionError("lost: position=" + view.position());
         }
     }

@@ -11,7 +11,7 @@ class ConsumerPriorityTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
     private long lastNumber;
 
-    private final class Reader implements DeliveryTarget {
+    private final class Reader implements ConsumerDeliverySender {
         private final List<Long> delivered = new ArrayList<>();
         private final QueueConsumer consumer;
 
@@ -39,8 +39,8 @@ class ConsumerPriorityTest {
             lastNumber++;
             queue.add(lastNumber, lastNumber * 8, 100, 4, 0, 0, QueueEntryAttributes.of(1, false, 0));
         }
-        DispatchTurn turn = new DispatchTurn();
-        while (queue.dispatch(turn.begin(Long.MAX_VALUE, 0, 256, 1, queue::remove)) == DispatchResult.LIMIT) {
+        QueueDispatchTurn turn = new QueueDispatchTurn();
+        while (queue.dispatch(turn.begin(Long.MAX_VALUE, 0, 256, 1, queue::remove)) == DispatchStopReason.LIMIT) {
             // Dispatch until idle.
         }
     }

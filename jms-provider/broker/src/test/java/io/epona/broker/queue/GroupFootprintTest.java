@@ -26,11 +26,11 @@ class GroupFootprintTest {
             Map.of(long.class, 8, int.class, 4, short.class, 2, byte.class, 1, boolean.class, 1);
 
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
-    private final DispatchTurn turn = new DispatchTurn();
+    private final QueueDispatchTurn turn = new QueueDispatchTurn();
     private final Random random = new Random(1);
     private long lastNumber;
 
-    private final QueueConsumer consumer = new QueueConsumer(queue, new DeliveryTarget() {
+    private final QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
         @Override
         public boolean isWritable() {
             return true;
@@ -85,7 +85,7 @@ class GroupFootprintTest {
             } else if (next.getClass().isArray()) {
                 Class<?> type = next.getClass().getComponentType();
                 sum += (long) BYTES.getOrDefault(type, REFERENCE_BYTES) * Array.getLength(next);
-                if (next instanceof PriorityLane[] lanes) {
+                if (next instanceof QueuePriorityLane[] lanes) {
                     Arrays.stream(lanes).filter(Objects::nonNull).forEach(open::add);
                 }
             } else if (next instanceof Collection<?> collection) {

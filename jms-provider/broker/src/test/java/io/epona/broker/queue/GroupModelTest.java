@@ -39,7 +39,7 @@ class GroupModelTest {
 
     private static final class Run {
         private final Random random;
-        private final ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
+        private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
         private final MessageQueue queue =
                 new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
         private final TreeMap<Long, Place> places = new TreeMap<>();
@@ -54,7 +54,7 @@ class GroupModelTest {
             groupCount = 1 + random.nextInt(20);
         }
 
-        private final class Reader implements DeliveryTarget {
+        private final class Reader implements ConsumerDeliverySender {
             private final boolean isSelective = random.nextInt(4) == 0;
             private final int remainder = random.nextInt(3);
             private final Map<Long, Long> held = new TreeMap<>();
@@ -155,11 +155,11 @@ class GroupModelTest {
                         places.computeIfPresent(chunk.number(i), (n, place) -> place.now(QueueEntryState.READY, null));
                     }
                 }
-                QueueEntryScheduler.onDeadline(queue, chunk, nowMs, nothingExpires);
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires);
             }
-            DispatchTurn turn = new DispatchTurn();
+            QueueDispatchTurn turn = new QueueDispatchTurn();
             int left = 10_000;
-            while (queue.dispatch(turn.begin(Long.MAX_VALUE, nowMs, 50, 1, nothingExpires)) == DispatchResult.LIMIT) {
+            while (queue.dispatch(turn.begin(Long.MAX_VALUE, nowMs, 50, 1, nothingExpires)) == DispatchStopReason.LIMIT) {
                 if (--left == 0) {
                     throw new AssertionError("dispatching does not end");
                 }

@@ -15,12 +15,12 @@ class GroupedQueueTest {
     private static final int PRIORITY = 4;
     private static final boolean LAST = true;
 
-    private final ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
+    private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
     private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
     private long lastNumber;
 
     /** A consumer and its in-flight messages, by delivery id. */
-    private final class Reader implements DeliveryTarget {
+    private final class Reader implements ConsumerDeliverySender {
         private final TreeMap<Long, Long> held = new TreeMap<>();
         private final List<Long> firsts = new ArrayList<>();
         private final Object session;
@@ -99,11 +99,11 @@ class GroupedQueueTest {
 
     private void dispatch(long nowMs) {
         for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            QueueEntryScheduler.onDeadline(queue, chunk, nowMs, queue::remove);
+            QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, queue::remove);
         }
-        DispatchTurn turn = new DispatchTurn();
+        QueueDispatchTurn turn = new QueueDispatchTurn();
         int left = 100_000;
-        while (queue.dispatch(turn.begin(ALL_DURABLE, nowMs, 256, 1, queue::remove)) == DispatchResult.LIMIT) {
+        while (queue.dispatch(turn.begin(ALL_DURABLE, nowMs, 256, 1, queue::remove)) == DispatchStopReason.LIMIT) {
             assertTrue(--left > 0, "dispatching does not end");
         }
     }

@@ -15,7 +15,7 @@ class MessageQueueTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
     private final List<Long> delivered = new ArrayList<>();
 
-    private final class Recorder implements DeliveryTarget {
+    private final class Recorder implements ConsumerDeliverySender {
         private boolean isWritable = true;
 
         @Override
@@ -41,8 +41,8 @@ class MessageQueueTest {
         queue.add(number, number * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
     }
 
-    private DispatchResult dispatch(long durablePosition) {
-        return queue.dispatch(new DispatchTurn()
+    private DispatchStopReason dispatch(long durablePosition) {
+        return queue.dispatch(new QueueDispatchTurn()
                 .begin(durablePosition, 0, 1_000_000, 1, (chunk, index) -> queue.remove(chunk, index)));
     }
 
@@ -65,9 +65,9 @@ class MessageQueueTest {
         add(2, 4);
         consumer(10);
 
-        assertEquals(DispatchResult.NOT_DURABLE, dispatch(16));
+        assertEquals(DispatchStopReason.NOT_DURABLE, dispatch(16));
         assertEquals(List.of(1L), delivered);
-        assertEquals(DispatchResult.DONE, dispatch(17));
+        assertEquals(DispatchStopReason.DONE, dispatch(17));
         assertEquals(List.of(1L, 2L), delivered);
     }
 
@@ -80,11 +80,11 @@ class MessageQueueTest {
         queue.withhold(5, 200);
         consumer(10);
 
-        assertEquals(DispatchResult.NOT_DURABLE, dispatch(100));
+        assertEquals(DispatchStopReason.NOT_DURABLE, dispatch(100));
         assertEquals(List.of(1L, 2L), delivered);
-        assertEquals(DispatchResult.NOT_DURABLE, dispatch(101));
+        assertEquals(DispatchStopReason.NOT_DURABLE, dispatch(101));
         assertEquals(List.of(1L, 2L, 3L, 4L), delivered);
-        assertEquals(DispatchResult.DONE, dispatch(201));
+        assertEquals(DispatchStopReason.DONE, dispatch(201));
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), delivered);
     }
 
@@ -98,11 +98,11 @@ class MessageQueueTest {
         queue.withhold(3, 300);
         consumer(10);
 
-        assertEquals(DispatchResult.NOT_DURABLE, dispatch(200));
+        assertEquals(DispatchStopReason.NOT_DURABLE, dispatch(200));
         assertEquals(List.of(), delivered);
-        assertEquals(DispatchResult.NOT_DURABLE, dispatch(201));
+        assertEquals(DispatchStopReason.NOT_DURABLE, dispatch(201));
         assertEquals(List.of(1L, 2L), delivered);
-        assertEquals(DispatchResult.DONE, dispatch(301));
+        assertEquals(DispatchStopReason.DONE, dispatch(301));
         assertEquals(List.of(1L, 2L, 3L), delivered);
     }
 
@@ -180,7 +180,7 @@ class MessageQueueTest {
     void shouldDeliverRoundRobin() {
         List<Long> other = new ArrayList<>();
         QueueConsumer first = consumer(10);
-        QueueConsumer second = new QueueConsumer(queue, new DeliveryTarget() {
+        QueueConsumer second = new QueueConsumer(queue, new ConsumerDeliverySender() {
             @Override
             public boolean isWritable() {
                 return true;
@@ -230,8 +230,8 @@ class MessageQueueTest {
         QueueConsumer holder = new QueueConsumer(queue, new Recorder());
         queue.attach(holder);
         assertEquals(
-                MessageClaimResult.LOCKED,
-                HeldMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
+                MessageReclaimResult.LOCKED,
+                ReclaimedMessageLocks.lockHeld(queue, 3, (chunk, index) -> holder.hold(1, chunk, index)));
         holder.takeInFlight(1, 1, (chunk, index) -> queue.requeue(chunk, index));
 
         consumer(10);
@@ -264,11 +264,11 @@ class MessageQueueTest {
         QueueConsumer other = new QueueConsumer(queue, new Recorder());
 
         assertEquals(
-                MessageClaimResult.TAKEN,
-                HeldMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
+                MessageReclaimResult.TAKEN,
+                ReclaimedMessageLocks.lockHeld(queue, 1, (chunk, index) -> other.hold(1, chunk, index)));
         assertEquals(
-                MessageClaimResult.GONE,
-                HeldMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
+                MessageReclaimResult.GONE,
+                ReclaimedMessageLocks.lockHeld(queue, 77, (chunk, index) -> other.hold(2, chunk, index)));
     }
 
     @Test

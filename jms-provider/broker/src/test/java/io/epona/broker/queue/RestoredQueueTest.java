@@ -28,7 +28,7 @@ class RestoredQueueTest {
 
     private List<Long> deliver() {
         List<Long> delivered = new ArrayList<>();
-        QueueConsumer consumer = new QueueConsumer(queue, new DeliveryTarget() {
+        QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
             @Override
             public boolean isWritable() {
                 return true;
@@ -42,7 +42,7 @@ class RestoredQueueTest {
         queue.attach(consumer);
         consumer.activate();
         consumer.addCredit(100_000, 1 << 30);
-        queue.dispatch(new DispatchTurn().begin(Long.MAX_VALUE, 0, 100_000, 1, (chunk, index) -> {}));
+        queue.dispatch(new QueueDispatchTurn().begin(Long.MAX_VALUE, 0, 100_000, 1, (chunk, index) -> {}));
         return delivered;
     }
 

@@ -19,7 +19,7 @@ class SelectiveQueueTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
 
     /** A consumer, its deliveries, and the number of messages it had to evaluate. */
-    private final class Reader implements DeliveryTarget {
+    private final class Reader implements ConsumerDeliverySender {
         private final List<Long> delivered = new ArrayList<>();
         private final QueueConsumer consumer;
         private int evaluations;
@@ -62,14 +62,14 @@ class SelectiveQueueTest {
         }
     }
 
-    private DispatchResult turn(long durablePosition) {
-        return queue.dispatch(new DispatchTurn().begin(durablePosition, 0, 256, 1, queue::remove));
+    private DispatchStopReason turn(long durablePosition) {
+        return queue.dispatch(new QueueDispatchTurn().begin(durablePosition, 0, 256, 1, queue::remove));
     }
 
     /** Dispatches until idle and returns the number of turns. */
     private int dispatch() {
         int turns = 1;
-        while (turn(ALL_DURABLE) == DispatchResult.LIMIT) {
+        while (turn(ALL_DURABLE) == DispatchStopReason.LIMIT) {
             turns++;
         }
         return turns;
@@ -92,7 +92,7 @@ class SelectiveQueueTest {
         queue.withhold(5, 1_000);
         Reader even = new Reader(number -> number % 2 == 0, 10);
 
-        assertEquals(DispatchResult.NOT_DURABLE, turn(1_000));
+        assertEquals(DispatchStopReason.NOT_DURABLE, turn(1_000));
         assertEquals(List.of(2L, 4L), even.delivered);
         turn(1_001);
         assertEquals(List.of(2L, 4L, 6L, 8L, 10L), even.delivered);
@@ -145,7 +145,7 @@ class SelectiveQueueTest {
         Reader never = new Reader(number -> false, 10);
         Reader plain = new Reader(null, 10);
 
-        assertEquals(DispatchResult.LIMIT, turn(ALL_DURABLE));
+        assertEquals(DispatchStopReason.LIMIT, turn(ALL_DURABLE));
 
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L), plain.delivered);
         assertTrue(never.evaluations <= 1000, "evaluations=" + never.evaluations);
@@ -202,7 +202,7 @@ class SelectiveQueueTest {
 
         queue.detach(costly);
         Reader cheap = new Reader(number -> false, 1);
-        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 0, 256, 1_000, queue::remove));
+        queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, 0, 256, 1_000, queue::remove));
         assertTrue(cheap.evaluations > 20 && cheap.evaluations < 40, "evaluations=" + cheap.evaluations);
     }
 
@@ -258,9 +258,9 @@ class SelectiveQueueTest {
         add(1, 4, PRIORITY);
         Reader even = new Reader(number -> number % 2 == 0, 10);
 
-        assertEquals(DispatchResult.NOT_DURABLE, turn(3 * 8));
+        assertEquals(DispatchStopReason.NOT_DURABLE, turn(3 * 8));
         assertEquals(List.of(2L), even.delivered);
-        assertEquals(DispatchResult.DONE, turn(ALL_DURABLE));
+        assertEquals(DispatchStopReason.DONE, turn(ALL_DURABLE));
         assertEquals(List.of(2L, 4L), even.delivered);
     }
 
@@ -270,7 +270,7 @@ class SelectiveQueueTest {
         queue.add(2, 16, LENGTH, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
         Reader all = new Reader(number -> true, 10);
 
-        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 1_000, 256, 1, queue::remove));
+        queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, 1_000, 256, 1, queue::remove));
 
         assertEquals(List.of(2L), all.delivered);
         assertEquals(1, queue.messageCount());
@@ -318,7 +318,7 @@ class SelectiveQueueTest {
         dispatch();
         plain.acknowledge(1, 2);
         List<Long> seen = new ArrayList<>();
-        ScanBudget budget = new ScanBudget();
+        QueueScanBudget budget = new QueueScanBudget();
         long lastNumber = 5_000;
         QueueIterator walk = new QueueIterator(queue, 1_305, 9, 0);
         while (!walk.isAtEnd()) {

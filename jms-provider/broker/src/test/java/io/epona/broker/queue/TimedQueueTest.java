@@ -17,11 +17,11 @@ class TimedQueueTest {
     private static final long ALL_DURABLE = Long.MAX_VALUE;
     private static final int PRIORITY = 4;
 
-    private final ChunkDeadlineHeap deadlines = new ChunkDeadlineHeap();
+    private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
     private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> expired = new ArrayList<>();
-    private final QueueConsumer consumer = new QueueConsumer(queue, new DeliveryTarget() {
+    private final QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
         @Override
         public boolean isWritable() {
             return true;
@@ -49,7 +49,7 @@ class TimedQueueTest {
 
     private void advanceTo(long nowMs) {
         for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            QueueEntryScheduler.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire);
+            QueueEntryDeadlines.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire);
         }
     }
 
@@ -57,7 +57,7 @@ class TimedQueueTest {
         delivered.clear();
         consumer.clearCredit();
         consumer.addCredit(count, 1 << 30);
-        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, nowMs, 1_000_000, 1, this::expire));
+        queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, nowMs, 1_000_000, 1, this::expire));
         return List.copyOf(delivered);
     }
 
@@ -73,7 +73,7 @@ class TimedQueueTest {
         assertEquals(List.of(), deliver(10, 99));
         advanceTo(100);
         assertEquals(List.of(1L), deliver(10, 100));
-        assertEquals(ChunkDeadlineHeap.NEVER, deadlines.nextMs());
+        assertEquals(QueueChunkDeadlineHeap.NEVER, deadlines.nextMs());
         assertEquals(0, queue.delayedCount());
     }
 
@@ -101,8 +101,8 @@ class TimedQueueTest {
         delivered.clear();
         consumer.addCredit(1, 1);
         assertEquals(
-                DispatchResult.NOT_DURABLE, queue.dispatch(new DispatchTurn().begin(8, 100, 100, 1, this::expire)));
-        assertEquals(DispatchResult.DONE, queue.dispatch(new DispatchTurn().begin(9, 100, 100, 1, this::expire)));
+                DispatchStopReason.NOT_DURABLE, queue.dispatch(new QueueDispatchTurn().begin(8, 100, 100, 1, this::expire)));
+        assertEquals(DispatchStopReason.DONE, queue.dispatch(new QueueDispatchTurn().begin(9, 100, 100, 1, this::expire)));
         assertEquals(List.of(1L), delivered);
     }
 
@@ -111,7 +111,7 @@ class TimedQueueTest {
         List<Long> selected = new ArrayList<>();
         QueueConsumer even = new QueueConsumer(
                 queue,
-                new DeliveryTarget() {
+                new ConsumerDeliverySender() {
                     @Override
                     public boolean isWritable() {
                         return true;
@@ -130,11 +130,11 @@ class TimedQueueTest {
         add(2, PRIORITY, 0, 100);
         add(3, PRIORITY, 0, 0);
         add(4, PRIORITY, 0, 0);
-        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 0, 100, 1, this::expire));
+        queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, 0, 100, 1, this::expire));
         assertEquals(List.of(4L), selected);
 
         advanceTo(100);
-        queue.dispatch(new DispatchTurn().begin(ALL_DURABLE, 100, 100, 1, this::expire));
+        queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, 100, 100, 1, this::expire));
 
         assertEquals(List.of(4L, 2L), selected);
         assertEquals(List.of(1L, 3L), deliver(10, 100));
@@ -176,7 +176,7 @@ class TimedQueueTest {
         deliver(2_000, 10);
         consumer.takeInFlight(1, 2_000, queue::remove);
 
-        assertEquals(ChunkDeadlineHeap.NEVER, deadlines.nextMs());
+        assertEquals(QueueChunkDeadlineHeap.NEVER, deadlines.nextMs());
     }
 
     @Test
@@ -193,8 +193,8 @@ class TimedQueueTest {
     void shouldKeepAnExpiredMessageThatCannotBeRemoved() {
         add(1, PRIORITY, 100, 0);
         QueueEntryChunk chunk = deadlines.pollDue(100);
-        QueueEntryScheduler.onDeadline(
-                queue, chunk, 100, (entry, index) -> QueueEntryScheduler.keepExpired(queue, entry, index, 300));
+        QueueEntryDeadlines.onDeadline(
+                queue, chunk, 100, (entry, index) -> QueueEntryDeadlines.keepExpired(queue, entry, index, 300));
 
         assertEquals(300, deadlines.nextMs());
         assertEquals(List.of(), deliver(10, 200));
@@ -254,7 +254,7 @@ class TimedQueueTest {
                 expected.merge(chunk, timeMs, Math::min);
             }
             long earliest =
-                    expected.values().stream().mapToLong(Long::longValue).min().orElse(ChunkDeadlineHeap.NEVER);
+                    expected.values().stream().mapToLong(Long::longValue).min().orElse(QueueChunkDeadlineHeap.NEVER);
             assertEquals(earliest, deadlines.nextMs(), "seed=" + seed + " step=" + step);
         }
     }

@@ -22,11 +22,11 @@ class BatchChainTest {
     @TempDir
     private Path directory;
 
-    private static OutgoingBatch.Content batch(long clusterId, long previousHash, String... records) {
-        OutgoingBatch batch = new OutgoingBatch();
+    private static ReplicationBatchEncoder.Content batch(long clusterId, long previousHash, String... records) {
+        ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
         for (String text : records) {
             batch.add(
-                    TYPE, BatchLink.SINCE_VERSION, true, wrap(text.getBytes(StandardCharsets.UTF_8)), 0, text.length());
+                    TYPE, ReplicationBatchHeader.SINCE_VERSION, true, wrap(text.getBytes(StandardCharsets.UTF_8)), 0, text.length());
         }
         return batch.take(0, Place.START, clusterId, previousHash);
     }
@@ -38,15 +38,15 @@ class BatchChainTest {
     }
 
     /** Opens the journal for each batch, so that its head comes from the disk. */
-    private JournalHead apply(long sequence, OutgoingBatch.Content batch) throws JournalOpenException {
-        try (OfflineReplica replica = new OfflineReplica(directory)) {
+    private LastCommittedJournalBatch apply(long sequence, ReplicationBatchEncoder.Content batch) throws JournalOpenException {
+        try (OfflineReplicationApplier replica = new OfflineReplicationApplier(directory)) {
             replica.apply(new Place(0, sequence), wrap(batch.bytes()), batch.bytes().length, sequence);
             return replica.head();
         }
     }
 
-    private ResyncReason rejection(long sequence, OutgoingBatch.Content batch) {
-        return assertThrows(ResyncException.class, () -> apply(sequence, batch)).reason();
+    private NodeResyncReason rejection(long sequence, ReplicationBatchEncoder.Content batch) {
+        return assertThrows(NodeResyncRequiredException.class, () -> apply(sequence, batch)).reason();
     }
 
     @Test
@@ -55,30 +55,30 @@ class BatchChainTest {
         long hash = apply(2, batch(CLUSTER, 0, "a")).hash();
 
         assertEquals(
-                ResyncReason.DIVERGED,
+                NodeResyncReason.DIVERGED,
                 rejection(3, batch(CLUSTER, batch(CLUSTER, 0, "b").link().hash(), "c")));
-        assertEquals(ResyncReason.DIVERGED, rejection(3, batch(CLUSTER + 1, hash, "c")));
-        assertEquals(ResyncReason.DIVERGED, rejection(3, batch(0, 0, "c")));
+        assertEquals(NodeResyncReason.DIVERGED, rejection(3, batch(CLUSTER + 1, hash, "c")));
+        assertEquals(NodeResyncReason.DIVERGED, rejection(3, batch(0, 0, "c")));
         assertEquals(CLUSTER, apply(3, batch(CLUSTER, hash, "c")).clusterId());
     }
 
     @Test
     void shouldKeepItsJournalIdBesideSegmentsThatACrashLeftWithoutAHeader() throws Exception {
         apply(1, batch(CLUSTER, 0, "a"));
-        long id = ResyncFile.journalId(directory);
+        long id = ResyncJournalFile.journalId(directory);
 
         for (int file = 1; file < 10; file++) {
             Files.write(directory.resolve(file + "000000000000000.epj"), new byte[18]);
-            assertEquals(id, ResyncFile.journalId(directory));
+            assertEquals(id, ResyncJournalFile.journalId(directory));
         }
     }
 
     @Test
     void shouldRejectADamagedBatch() {
-        OutgoingBatch.Content batch = batch(CLUSTER, 0, "a");
+        ReplicationBatchEncoder.Content batch = batch(CLUSTER, 0, "a");
         batch.bytes()[batch.bytes().length - 1] ^= 1;
 
-        assertEquals(ResyncReason.RAFT_STATE_LOST, rejection(1, batch));
+        assertEquals(NodeResyncReason.RAFT_STATE_LOST, rejection(1, batch));
     }
 
     @Test
@@ -93,11 +93,11 @@ class BatchChainTest {
         };
         try (SegmentJournal journal =
                 SegmentJournal.open(JournalConfig.builder(directory).build(), view -> {}, deaf)) {
-            journal.claim(TYPE, BatchLink.SINCE_VERSION, 1).putByte(journal.claimOffset(), (byte) 'b');
+            journal.claim(TYPE, ReplicationBatchHeader.SINCE_VERSION, 1).putByte(journal.claimOffset(), (byte) 'b');
             journal.commit(true);
         }
 
-        assertEquals(ResyncReason.DIVERGED, rejection(2, batch(CLUSTER, hash, "x", "c")));
+        assertEquals(NodeResyncReason.DIVERGED, rejection(2, batch(CLUSTER, hash, "x", "c")));
         assertEquals(new Place(0, 2), apply(2, batch(CLUSTER, hash, "b", "c")).batchId());
     }
 }

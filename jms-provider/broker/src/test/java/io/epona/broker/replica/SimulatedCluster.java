@@ -4,7 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.RecoveryHandler;
+import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.journal.SimulatedStore;
 import java.util.ArrayDeque;
@@ -25,7 +25,7 @@ public final class SimulatedCluster implements Agreement {
     private final ClusterClock clock;
     private final List<Batch> committed = new ArrayList<>();
     private final Queue<Batch> proposed = new ArrayDeque<>();
-    private ReplicatedJournal leader;
+    private ReplicatingLeaderJournal leader;
     private long term;
 
     private record Batch(Place place, byte[] content) {}
@@ -35,11 +35,11 @@ public final class SimulatedCluster implements Agreement {
     }
 
     /** Opens a node's files, catches up with the committed log, and elects the node. */
-    public Journal takeOver(SimulatedStore store, RecoveryHandler broker, DurabilityListener listener)
+    public Journal takeOver(SimulatedStore store, JournalRecoveryHandler broker, DurabilityListener listener)
             throws JournalOpenException {
         leader = null;
         ReplicationProgress progress = new ReplicationProgress(
-                broker, new BatchPositionIndex(store.config().segmentLength() / MARKS_PER_SEGMENT));
+                broker, new ReplicationBatchIndex(store.config().segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal files = store.open(progress, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
@@ -63,7 +63,7 @@ public final class SimulatedCluster implements Agreement {
                 store.pollPipeline();
             }
         }
-        leader = new ReplicatedJournal(follower, ++term, this, clock, listener, closing -> commitAll());
+        leader = new ReplicatingLeaderJournal(follower, ++term, this, clock, listener, closing -> commitAll());
         return leader;
     }
 

@@ -3,21 +3,21 @@ package io.epona.broker.schedule;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.delivery.QueuedMessageReader;
-import io.epona.broker.destination.DestinationPolicies;
+import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.queue.ChunkDeadlineHeap;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
-import io.epona.broker.store.EffectWriter.StoredMessage;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -47,28 +47,28 @@ class CronSchedulerTest {
     private final List<Runnable> scheduled = new ArrayList<>();
     private long nowMs = Instant.parse("2026-03-28T12:00:30Z").toEpochMilli();
     private long lastDelayMs;
-    private CoreSettings settings = settings(DestinationSettings.DEFAULT);
+    private BrokerCoreSettings settings = settings(DestinationSettings.DEFAULT);
     private Journal journal;
     private BrokerState state;
     private CronScheduler timetable;
 
-    private static CoreSettings settings(DestinationSettings destinations) {
-        return new CoreSettings(
+    private static BrokerCoreSettings settings(DestinationSettings destinations) {
+        return new BrokerCoreSettings(
                 Limits.defaults(),
-                CoreSettings.DEFAULT_GRACE_MS,
+                BrokerCoreSettings.DEFAULT_GRACE_MS,
                 true,
                 Durability.FSYNC,
                 destinations,
                 Users.none(),
-                CoreSettings.XaSettings.DEFAULT);
+                BrokerCoreSettings.XaSettings.DEFAULT);
     }
 
     @BeforeEach
     void start() throws Exception {
         state = BrokerState.empty(
                 settings,
-                new DestinationPolicies(DestinationSettings.DEFAULT),
-                new ChunkDeadlineHeap(),
+                new DestinationPolicyResolver(DestinationSettings.DEFAULT),
+                new QueueChunkDeadlineHeap(),
                 queue -> {},
                 () -> nowMs);
         BrokerRecovery recovery = new BrokerRecovery(state);

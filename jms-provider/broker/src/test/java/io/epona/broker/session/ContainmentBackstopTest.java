@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.store.EffectWriter;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ContainmentBackstopTest {
     @Test
     void shouldNotContainAnExceptionAfterAnEffect() {
-        EffectWriter effects = new EffectWriter(Durability.MEMORY);
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.MEMORY);
         effects.open(new VolatileJournal(null));
         RequestFailureGuard.Step step = () -> {
             effects.producerForgotten(1);

@@ -4,12 +4,12 @@ import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConnectionEncoder;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.FaultDriver;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.RestartKind;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFaultDriver;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A simulated broker with its clients and injected faults. The clients hide a crash as the real client does. */
-final class BrokerSimulation implements FaultDriver {
+final class BrokerSimulation implements ModelTestFaultDriver {
     /** Enough loop time for work that the broker defers by a few milliseconds. */
     private static final long SETTLE_MS = 25;
 
@@ -33,20 +33,20 @@ final class BrokerSimulation implements FaultDriver {
     private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
 
     private static final long HOLDER_CHECK_MS = 20;
-    private static final int ADMIN = SessionId.CLIENTS;
+    private static final int ADMIN = ModelSessionId.CLIENTS;
     private static final int IDS_PER_CLIENT = 10;
 
     final SimulatedNode broker;
 
-    private final BrokerSetup setup;
+    private final ModelTestBrokerSetup setup;
     private final WireCoverage coverage;
     private final List<WireApplication> clients = new ArrayList<>();
-    private final List<ObservedDelivery> deliveries = new ArrayList<>();
+    private final List<ModelTestObservedDelivery> deliveries = new ArrayList<>();
     private long lastId;
     private boolean hasCrashed;
     private boolean areSettingsChanged;
 
-    BrokerSimulation(BrokerSetup setup, WireCoverage coverage) {
+    BrokerSimulation(ModelTestBrokerSetup setup, WireCoverage coverage) {
         this.setup = setup;
         this.coverage = coverage;
         broker = new SimulatedNode(setup);
@@ -100,13 +100,13 @@ final class BrokerSimulation implements FaultDriver {
         forgetEndedSubscriptions();
     }
 
-    List<ObservedDelivery> takeDeliveries() {
+    List<ModelTestObservedDelivery> takeDeliveries() {
         // A schedule whose destination was missing tries again every second, and so does a limit that could not
         // dead-letter.
-        boolean isPolling = areSettingsChanged || setup.has(Feature.SCHEDULES) && setup.has(Feature.NO_AUTO_CREATE);
+        boolean isPolling = areSettingsChanged || setup.has(ModelTestFeature.SCHEDULES) && setup.has(ModelTestFeature.NO_AUTO_CREATE);
         areSettingsChanged = false;
         broker.idle(isPolling ? CLOCK_CHECK_MS : SETTLE_MS);
-        List<ObservedDelivery> taken = List.copyOf(deliveries);
+        List<ModelTestObservedDelivery> taken = List.copyOf(deliveries);
         deliveries.clear();
         return taken;
     }
@@ -128,7 +128,7 @@ final class BrokerSimulation implements FaultDriver {
      *
      * @param settling the deliveries that the call acknowledges
      */
-    <T> T repeating(List<ObservedDelivery> settling, Supplier<T> call) {
+    <T> T repeating(List<ModelTestObservedDelivery> settling, Supplier<T> call) {
         try {
             return call.get();
         } catch (SimulatedCrash crash) {
@@ -139,7 +139,7 @@ final class BrokerSimulation implements FaultDriver {
         }
     }
 
-    private void resume(List<WireApplication> resuming, List<ObservedDelivery> settling) {
+    private void resume(List<WireApplication> resuming, List<ModelTestObservedDelivery> settling) {
         resuming.forEach(client -> client.reopen(broker.random(), settling));
         resuming.forEach(WireApplication::finishResume);
     }
@@ -186,7 +186,7 @@ final class BrokerSimulation implements FaultDriver {
     }
 
     @Override
-    public void restart(RestartKind how, Set<Integer> lostClients) {
+    public void restart(ModelTestRestartKind how, Set<Integer> lostClients) {
         settle();
         broker.sync();
         broker.restart(how);
@@ -243,7 +243,7 @@ final class BrokerSimulation implements FaultDriver {
         switch (broker.random().nextInt(3)) {
             case 0 -> application.wire.breakOff();
             case 1 -> {
-                application.session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE).sendDamaged(broker.random());
+                application.session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE).sendDamaged(broker.random());
                 broker.await(() -> application.wire.disconnection() != null, "disconnection for a wrong checksum");
             }
             default -> {
@@ -286,10 +286,10 @@ final class BrokerSimulation implements FaultDriver {
         long appended = journal.appendPosition();
         broker.idle(CLOCK_CHECK_MS);
         ModelViolation.unless(appended == journal.appendPosition(), "idle broker writes", () -> "position=" + appended);
-        long bound = 2 * (journal.liveLength() + (setup.has(Feature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
+        long bound = 2 * (journal.liveLength() + (setup.has(ModelTestFeature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
                 + (long) SPARE_SEGMENTS * journal.segmentLength();
         ModelViolation.unless(
-                journal.logLength() <= bound + (setup.has(Feature.MAXIMUM_BODIES) ? Protocol.MAX_FRAME_LENGTH : 0),
+                journal.logLength() <= bound + (setup.has(ModelTestFeature.MAXIMUM_BODIES) ? Protocol.MAX_FRAME_LENGTH : 0),
                 "log does not shrink",
                 () -> "logLength=" + journal.logLength() + " liveLength=" + journal.liveLength() + " bound=" + bound);
     }

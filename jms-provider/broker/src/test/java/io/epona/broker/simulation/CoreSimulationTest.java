@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.testing.driver.BrokerDriver;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.DriverResponse;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.scenario.ModelCheck;
+import io.epona.testing.driver.ModelTestBrokerDriver;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.scenario.ModelTestRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -50,8 +50,8 @@ class CoreSimulationTest {
     private static final Set<String> NOT_ON_THE_WIRE = Set.of("Message", "Values", "HeldRefused");
 
     private final WireCoverage coverage = new WireCoverage();
-    private final ModelCheck check = new ModelCheck(
-            setup -> new SimulationDriver(setup, coverage), EnumSet.allOf(Feature.class), OPERATIONS, SHRINK_RUNS);
+    private final ModelTestRunner check = new ModelTestRunner(
+            setup -> new SimulationDriver(setup, coverage), EnumSet.allOf(ModelTestFeature.class), OPERATIONS, SHRINK_RUNS);
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
@@ -60,7 +60,7 @@ class CoreSimulationTest {
 
         if (Long.getLong("epona.seed") == null) {
             assertEquals(List.of(), unusedFrames(), "add an operation that uses them");
-            assertEquals(propertyKeys(), coverage.properties, "add them to PropertyDraw");
+            assertEquals(propertyKeys(), coverage.properties, "add them to RandomDestinationProperties");
             assertEquals(EnumSet.complementOf(EnumSet.of(BranchVerb.NULL_VAL)), coverage.verbs);
         }
     }
@@ -93,7 +93,7 @@ class CoreSimulationTest {
 
     @Test
     void shouldShrinkALostMessageToAFewOperations() {
-        ModelCheck lossy = new ModelCheck(this::lossyDriver, Set.of(Feature.VIRTUAL_TIME), OPERATIONS, SHRINK_RUNS);
+        ModelTestRunner lossy = new ModelTestRunner(this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_RUNS);
 
         String failure = assertThrows(AssertionError.class, () -> lossy.run(1)).getMessage();
 
@@ -102,17 +102,17 @@ class CoreSimulationTest {
     }
 
     /** Its clients confirm long bursts of messages without sending them. */
-    private BrokerDriver lossyDriver(BrokerSetup setup) {
-        BrokerDriver real = new SimulationDriver(setup, coverage);
-        ClientDriver clients = proxy(
-                ClientDriver.class,
+    private ModelTestBrokerDriver lossyDriver(ModelTestBrokerSetup setup) {
+        ModelTestBrokerDriver real = new SimulationDriver(setup, coverage);
+        ModelTestClientDriver clients = proxy(
+                ModelTestClientDriver.class,
                 (self, method, arguments) -> "send".equals(method.getName())
                                 && arguments[1] instanceof List<?> messages
                                 && messages.size() > 6
-                        ? Collections.nCopies(messages.size(), DriverResponse.ACCEPTED)
+                        ? Collections.nCopies(messages.size(), ModelTestBrokerResponse.ACCEPTED)
                         : method.invoke(real.clients(), arguments));
         return proxy(
-                BrokerDriver.class,
+                ModelTestBrokerDriver.class,
                 (self, method, arguments) ->
                         "clients".equals(method.getName()) ? clients : method.invoke(real, arguments));
     }

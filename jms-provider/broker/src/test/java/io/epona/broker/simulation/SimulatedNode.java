@@ -8,9 +8,9 @@ import io.epona.journal.JournalOpenException;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.RestartKind;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestRestartKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,10 +59,10 @@ final class SimulatedNode implements DurabilityListener {
     private boolean isDiskFull;
     private int eventsUntilCrash = UNARMED;
 
-    SimulatedNode(BrokerSetup setup) {
+    SimulatedNode(ModelTestBrokerSetup setup) {
         random = new Random(setup.seed());
         settings = SimulatedSettings.draw(setup, this::nowMs);
-        cluster = setup.has(Feature.REPLICATION) ? new SimulatedCluster(this::nowMs, loop::nowNs) : null;
+        cluster = setup.has(ModelTestFeature.REPLICATION) ? new SimulatedCluster(this::nowMs, loop::nowNs) : null;
         for (int node = 0; node < (cluster == null ? 1 : 2); node++) {
             nodes.add(new SimulatedStore(settings.journal(), loop::nowNs, this::onDiskOperation));
         }
@@ -104,12 +104,12 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** Stops the process and starts a new one; in a cluster, usually on the other node. */
-    void restart(RestartKind how) {
+    void restart(ModelTestRestartKind how) {
         eventsUntilCrash = UNARMED;
-        if (how == RestartKind.GRACEFUL) {
+        if (how == ModelTestRestartKind.GRACEFUL) {
             core.stop(ErrorCode.BROKER_CLOSING, "");
             journal.close();
-        } else if (how == RestartKind.POWER_LOSS) {
+        } else if (how == ModelTestRestartKind.POWER_LOSS) {
             store.losePower(random);
         }
         if (cluster != null) {
@@ -125,9 +125,9 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** Picks a kind of crash that the durability level is guaranteed to survive. */
-    RestartKind anyCrash() {
+    ModelTestRestartKind anyCrash() {
         boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster != null;
-        return isSynced && random.nextInt(4) > 0 ? RestartKind.POWER_LOSS : RestartKind.KILL;
+        return isSynced && random.nextInt(4) > 0 ? ModelTestRestartKind.POWER_LOSS : ModelTestRestartKind.KILL;
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -14,9 +14,9 @@ import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.scram.ScramVerifier;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.model.TopologyModel;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.model.DestinationTopologyModel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.agrona.concurrent.EpochClock;
  * @param diskLatencyNs of each write or fsync; on a slow disk the event loop leaves them to the writer
  * @param pipelineOneIn how seldom the journal's pipeline gets to run
  */
-record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
+record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
     /** Longer than compaction on a slow disk keeps the loop busy, while clients wait for their turn to resume. */
     static final int GRACE_MS = 2_000;
 
@@ -42,19 +42,19 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
     private static final List<User> USERS = List.of(
             new User(USER, ScramVerifier.of(PASSWORD.toCharArray(), ScramVerifier.MIN_ITERATIONS), Set.of(User.ADMIN)));
 
-    static SimulatedSettings draw(BrokerSetup setup, EpochClock clock) {
+    static SimulatedSettings draw(ModelTestBrokerSetup setup, EpochClock clock) {
         SplittableRandom random = new SplittableRandom(setup.seed()).split();
         Durability level = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;
         Limits limits = new Limits(
                 memory(setup, random), oneOf(random, 64 * KIB, 2 * MIB), oneOf(random, 1, 1_000, 30_000, MIB), 100);
-        CoreSettings core = new CoreSettings(
+        BrokerCoreSettings core = new BrokerCoreSettings(
                         limits,
                         GRACE_MS,
                         true,
                         level,
                         destinations(setup),
-                        setup.has(Feature.USERS) ? Users.of(USERS, false, null) : Users.none(),
-                        new CoreSettings.XaSettings(TopologyModel.FOREVER_MS, TopologyModel.FOREVER_MS))
+                        setup.has(ModelTestFeature.USERS) ? Users.of(USERS, false, null) : Users.none(),
+                        new BrokerCoreSettings.XaSettings(DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS))
                 // Ample, so that nothing is rejected, but everything is accounted for.
                 .withHeapBudget(1024L * MIB);
         JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
@@ -73,19 +73,19 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
     }
 
     /** A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict. */
-    private static int memory(BrokerSetup setup, SplittableRandom random) {
-        boolean isKeyed = setup.has(Feature.LAST_VALUES);
-        boolean isBulky = setup.has(Feature.LARGE_BODIES) || setup.has(Feature.BYTE_LIMITS);
+    private static int memory(ModelTestBrokerSetup setup, SplittableRandom random) {
+        boolean isKeyed = setup.has(ModelTestFeature.LAST_VALUES);
+        boolean isBulky = setup.has(ModelTestFeature.LARGE_BODIES) || setup.has(ModelTestFeature.BYTE_LIMITS);
         int drawn = oneOf(random, isKeyed ? 200_000 : 60_000, MIB, 64 * MIB);
-        return setup.has(Feature.MAXIMUM_BODIES) || isKeyed && isBulky ? 64 * MIB : drawn;
+        return setup.has(ModelTestFeature.MAXIMUM_BODIES) || isKeyed && isBulky ? 64 * MIB : drawn;
     }
 
     private static int oneOf(SplittableRandom random, int... values) {
         return values[random.nextInt(values.length)];
     }
 
-    private static DestinationSettings destinations(BrokerSetup setup) {
-        DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(!setup.has(Feature.NO_AUTO_CREATE));
+    private static DestinationSettings destinations(ModelTestBrokerSetup setup) {
+        DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(!setup.has(ModelTestFeature.NO_AUTO_CREATE));
         DestinationProperties values = DestinationProperties.NONE.with(setup.patternSettings());
         return values.isEmpty()
                 ? settings

@@ -5,22 +5,22 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.read.ListAppender;
-import io.epona.testing.driver.AdminDriver;
-import io.epona.testing.driver.BrokerDriver;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.FaultDriver;
+import io.epona.testing.driver.ModelTestAdminDriver;
+import io.epona.testing.driver.ModelTestBrokerDriver;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelTestFaultDriver;
 import org.slf4j.LoggerFactory;
 
 /** Runs the model's operations against a simulated broker. An error in the broker's log fails the run. */
-final class SimulationDriver implements BrokerDriver {
+final class SimulationDriver implements ModelTestBrokerDriver {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
     private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
     private final BrokerSimulation simulation;
     private final WireClients clients;
     private final WireAdmin admin;
 
-    SimulationDriver(BrokerSetup setup, WireCoverage coverage) {
+    SimulationDriver(ModelTestBrokerSetup setup, WireCoverage coverage) {
         simulation = new BrokerSimulation(setup, coverage);
         clients = new WireClients(simulation);
         admin = new WireAdmin(simulation);
@@ -31,17 +31,17 @@ final class SimulationDriver implements BrokerDriver {
     }
 
     @Override
-    public ClientDriver clients() {
+    public ModelTestClientDriver clients() {
         return clients;
     }
 
     @Override
-    public AdminDriver admin() {
+    public ModelTestAdminDriver admin() {
         return admin;
     }
 
     @Override
-    public FaultDriver faults() {
+    public ModelTestFaultDriver faults() {
         return simulation;
     }
 

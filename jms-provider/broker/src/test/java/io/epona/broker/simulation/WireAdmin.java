@@ -21,13 +21,13 @@ import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
-import io.epona.testing.driver.AdminDriver;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.DestinationState;
-import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelTestAdminDriver;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.ModelScheduleSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Performs the model's administrative operations as wire frames. */
-final class WireAdmin implements AdminDriver {
+final class WireAdmin implements ModelTestAdminDriver {
     private static final Set<String> OF_QUEUES = Set.of("delayedMessages", "browsableQueue");
     private static final int TOP_PRIORITY = 9;
     private static final int PAGE_ROWS = 1_000;
@@ -54,14 +54,14 @@ final class WireAdmin implements AdminDriver {
         int encode(long request, Cursor cursor);
     }
 
-    private record Row(DestinationKind kind, String name, String clientId, DestinationState state) {}
+    private record Row(DestinationKind kind, String name, String clientId, ModelTestObservedDestination state) {}
 
     WireAdmin(BrokerSimulation simulation) {
         this.simulation = simulation;
         this.wire = simulation.admin().wire;
     }
 
-    private DriverResponse ask(WireConnection.Request request) {
+    private ModelTestBrokerResponse ask(WireConnection.Request request) {
         return simulation.repeating(() -> wire.ask(request).result());
     }
 
@@ -70,7 +70,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse create(DestinationAddress destination) {
+    public ModelTestBrokerResponse create(ModelDestinationName destination) {
         return ask(request -> new CreateDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -80,8 +80,8 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse delete(DestinationAddress destination, boolean isForced, Set<Integer> closed) {
-        DriverResponse result = ask(request -> new DeleteDestinationEncoder()
+    public ModelTestBrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
+        ModelTestBrokerResponse result = ask(request -> new DeleteDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .kind(WireMessages.kind(destination))
@@ -98,7 +98,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse setProperties(DestinationAddress destination, Map<String, String> changes) {
+    public ModelTestBrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes) {
         simulation.onSettingsChanged();
         wire.coverage().properties.addAll(changes.keySet());
         return ask(request -> {
@@ -117,7 +117,7 @@ final class WireAdmin implements AdminDriver {
         });
     }
 
-    private DriverResponse sweep(int limit, SweepRequest step) {
+    private ModelTestBrokerResponse sweep(int limit, SweepRequest step) {
         return simulation.repeating(() -> {
             long count = 0;
             Cursor cursor = new Cursor((short) TOP_PRIORITY, 0, 0, Math.min(limit, SWEEP_MESSAGES));
@@ -126,7 +126,7 @@ final class WireAdmin implements AdminDriver {
                 MessagesHandledDecoder answer = handled(wire.ask(request -> step.encode(request, from)));
                 count += answer.count();
                 if (answer.complete() != 0 || count >= limit) {
-                    return new DriverResponse(count, null);
+                    return new ModelTestBrokerResponse(count, null);
                 }
                 int left = (int) Math.min(limit - count, SWEEP_MESSAGES);
                 cursor = new Cursor(answer.priority(), answer.lastMessage(), answer.afterMessage(), left);
@@ -135,7 +135,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse purge(DestinationAddress queue, ModelSelector selector, int limit) {
+    public ModelTestBrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new PurgeMessagesEncoder()
@@ -152,7 +152,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse move(DestinationAddress queue, DestinationAddress target, ModelSelector selector, int limit) {
+    public ModelTestBrokerResponse move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new MoveMessagesEncoder()
@@ -169,7 +169,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse reschedule(DestinationAddress queue, ModelSelector selector, long dueMs) {
+    public ModelTestBrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
         return sweep(
                 Integer.MAX_VALUE,
                 (request, cursor) -> new RescheduleMessagesEncoder()
@@ -191,8 +191,8 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse replay(
-            DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
+    public ModelTestBrokerResponse replay(
+            ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
         String name = "replay-" + ++replayCount;
         ReplayRequest step = (replay, afterMessage, forgetsName) -> wire.ask(request -> new ReplayMessagesEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -221,11 +221,11 @@ final class WireAdmin implements AdminDriver {
             count += answer.count();
         }
         simulation.repeating(() -> step.ask(replay, 0, true));
-        return new DriverResponse(count, null);
+        return new ModelTestBrokerResponse(count, null);
     }
 
     @Override
-    public DriverResponse seek(String clientId, String subscription, long fromMs) {
+    public ModelTestBrokerResponse seek(String clientId, String subscription, long fromMs) {
         return ask(request -> new SeekSubscriptionEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -236,7 +236,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse createSchedule(ScheduleSpec schedule) {
+    public ModelTestBrokerResponse createSchedule(ModelScheduleSpec schedule) {
         Map<String, String> properties = schedule.labels().properties();
         byte[] body = schedule.body().bytes();
         return ask(request -> {
@@ -247,7 +247,7 @@ final class WireAdmin implements AdminDriver {
             CreateScheduleEncoder.PropertiesEncoder group = frame.propertiesCount(properties.size());
             properties.forEach((key, value) -> group.next().key(key).value(value));
             return frame.name(schedule.name())
-                    .cron(ScheduleSpec.CRON)
+                    .cron(ModelScheduleSpec.CRON)
                     .zone("UTC")
                     .destination(schedule.destination().name())
                     .putBody(body, 0, body.length)
@@ -256,7 +256,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse deleteSchedule(String name) {
+    public ModelTestBrokerResponse deleteSchedule(String name) {
         return ask(request -> new DeleteScheduleEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -276,8 +276,8 @@ final class WireAdmin implements AdminDriver {
             isComplete = listed.complete() != 0;
             int first = all.size();
             for (DestinationsListedDecoder.RowsDecoder row : listed.rows()) {
-                DestinationState state =
-                        new DestinationState(row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
+                ModelTestObservedDestination state =
+                        new ModelTestObservedDestination(row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
                 all.add(new Row(row.kind(), row.name(), row.clientId(), state));
             }
             for (DestinationsListedDecoder.PropertiesDecoder property : listed.properties()) {
@@ -288,7 +288,7 @@ final class WireAdmin implements AdminDriver {
     }
 
     @Override
-    public Map<DestinationAddress, DestinationState> destinations() {
+    public Map<ModelDestinationName, ModelTestObservedDestination> destinations() {
         int rows = simulation.broker.random().nextInt(8) == 0 ? 2 : PAGE_ROWS;
         return list(last -> request -> new ListDestinationsEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -301,11 +301,11 @@ final class WireAdmin implements AdminDriver {
                         .limit())
                 .stream()
                 .collect(Collectors.toMap(
-                        row -> new DestinationAddress(row.name(), row.kind() == DestinationKind.TOPIC), Row::state));
+                        row -> new ModelDestinationName(row.name(), row.kind() == DestinationKind.TOPIC), Row::state));
     }
 
     @Override
-    public Map<String, Long> subscriptions(DestinationAddress topic) {
+    public Map<String, Long> subscriptions(ModelDestinationName topic) {
         return list(last -> request -> new ListSubscriptionsEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
@@ -339,7 +339,7 @@ final class WireAdmin implements AdminDriver {
 
     /** The broker lists its reports when asked for an unknown one, so new reports are covered too. */
     @Override
-    public void readReports(DestinationAddress destination, ModelMessage message) {
+    public void readReports(ModelDestinationName destination, ModelMessage message) {
         String uri = (destination.isTopic() ? "topic://" : "queue://") + destination.name();
         Map<String, String> subjects = Map.of(
                 "delayedMessages",

@@ -12,11 +12,11 @@ import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.model.TransactionsModel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,12 +30,12 @@ import java.util.Set;
 final class WireApplication {
     final WireConnection wire;
     final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();
-    final Set<DestinationAddress> temporaries = new LinkedHashSet<>();
+    final Set<ModelDestinationName> temporaries = new LinkedHashSet<>();
     /** Messages received by the active browser. */
-    final List<ObservedDelivery> browsed = new ArrayList<>();
+    final List<ModelTestObservedDelivery> browsed = new ArrayList<>();
 
     private final List<WireSession> sessions = new ArrayList<>();
-    private final List<ObservedDelivery> deliveries;
+    private final List<ModelTestObservedDelivery> deliveries;
     private final List<String> refused = new ArrayList<>();
 
     /**
@@ -45,22 +45,22 @@ final class WireApplication {
     WireApplication(
             SimulatedNode broker,
             WireCoverage coverage,
-            BrokerSetup setup,
+            ModelTestBrokerSetup setup,
             int client,
             long id,
-            List<ObservedDelivery> deliveries) {
+            List<ModelTestObservedDelivery> deliveries) {
         this.deliveries = deliveries;
-        String clientId = client < SessionId.CLIENTS ? SessionId.clientId(client) : "";
-        boolean isChecked = setup.has(Feature.CHECKED_TRANSACTIONS) && client == TransactionsModel.CHECKED_CLIENT;
+        String clientId = client < ModelSessionId.CLIENTS ? ModelSessionId.clientId(client) : "";
+        boolean isChecked = setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) && client == TransactionsModel.CHECKED_CLIENT;
         wire = new WireConnection(broker, coverage, id, clientId, this::onFrame);
-        for (SessionId.Mode mode : SessionId.Mode.values()) {
-            sessions.add(new WireSession(wire, new SessionId(client, mode), id + mode.ordinal(), isChecked));
+        for (ModelSessionId.Mode mode : ModelSessionId.Mode.values()) {
+            sessions.add(new WireSession(wire, new ModelSessionId(client, mode), id + mode.ordinal(), isChecked));
         }
         wire.connect();
         sessions.forEach(WireSession::open);
     }
 
-    WireSession session(SessionId.Mode mode) {
+    WireSession session(ModelSessionId.Mode mode) {
         return sessions.get(mode.ordinal());
     }
 
@@ -94,7 +94,7 @@ final class WireApplication {
         }
         byte[] message = new byte[frame.messageLength()];
         frame.getMessage(message, 0, message.length);
-        ObservedDelivery delivery =
+        ModelTestObservedDelivery delivery =
                 WireMessages.decode(consumer.id, frame.deliveryId(), frame.deliveryCount(), message, frame.checksum());
         consumer.held.put(
                 delivery.tag(),
@@ -109,7 +109,7 @@ final class WireApplication {
     }
 
     /** Forgets deliveries that are settled, and closed consumers that hold no others. */
-    void forget(List<ObservedDelivery> settled) {
+    void forget(List<ModelTestObservedDelivery> settled) {
         settled.forEach(delivery -> consumers.get(delivery.consumer()).held.remove(delivery.tag()));
         consumers.values().removeIf(consumer -> consumer.isClosed && consumer.held.isEmpty());
     }
@@ -119,7 +119,7 @@ final class WireApplication {
      *
      * @param settling deliveries whose acknowledgement is under way. The broker may refuse these, and no others
      */
-    void reopen(Random random, List<ObservedDelivery> settling) {
+    void reopen(Random random, List<ModelTestObservedDelivery> settling) {
         if (wire.connect()) {
             consumers
                     .values()
@@ -158,7 +158,7 @@ final class WireApplication {
                 .limit());
     }
 
-    void createTemporary(DestinationAddress address) {
+    void createTemporary(ModelDestinationName address) {
         wire.ask(request -> new CreateTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)

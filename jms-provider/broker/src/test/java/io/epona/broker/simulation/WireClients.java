@@ -11,15 +11,15 @@ import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
-import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.DriverResponse;
-import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Performs the model's client operations as wire frames. */
-final class WireClients implements ClientDriver {
+final class WireClients implements ModelTestClientDriver {
     private static final long CREDIT_BYTES = 1 << 30;
     private static final int TOP_PRIORITY = 9;
 
@@ -37,7 +37,7 @@ final class WireClients implements ClientDriver {
         this.simulation = simulation;
     }
 
-    private WireSession session(SessionId id) {
+    private WireSession session(ModelSessionId id) {
         return simulation.client(id.client()).session(id.mode());
     }
 
@@ -46,12 +46,12 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public List<DriverResponse> send(SessionId id, List<ModelMessage> messages) {
+    public List<ModelTestBrokerResponse> send(ModelSessionId id, List<ModelMessage> messages) {
         WireSession session = session(id);
         if (simulation.broker.journal().isFull() && !session.hasCredit()) {
             // With disk and memory both full, a producer waits; this one gives up without sending.
             return messages.stream()
-                    .map(message -> new DriverResponse(0, "no credit"))
+                    .map(message -> new ModelTestBrokerResponse(0, "no credit"))
                     .toList();
         }
         List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
@@ -67,7 +67,7 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public DriverResponse sendBlocked(SessionId id, ModelMessage message, Runnable action) {
+    public ModelTestBrokerResponse sendBlocked(ModelSessionId id, ModelMessage message, Runnable action) {
         WireSession session = session(id);
         long sequence = session.nextSequence();
         session.send(WireMessages.encode(message), sequence);
@@ -77,19 +77,19 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void sendInTransaction(SessionId id, List<ModelMessage> messages) {
+    public void sendInTransaction(ModelSessionId id, List<ModelMessage> messages) {
         messages.forEach(message -> session(id).sendInTransaction(WireMessages.encode(message)));
     }
 
     @Override
-    public DriverResponse commit(SessionId id, List<ObservedDelivery> consumed) {
-        if (id.mode() == SessionId.Mode.XA) {
+    public ModelTestBrokerResponse commit(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
+        if (id.mode() == ModelSessionId.Mode.XA) {
             return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.COMMIT_ONE_PHASE);
         }
         WireSession session = session(id);
-        boolean isAutomatic = id.mode() == SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE && random().nextBoolean();
+        boolean isAutomatic = id.mode() == ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE && random().nextBoolean();
         long sequence = isAutomatic ? 0 : session.nextSequence();
-        DriverResponse result = simulation.repeating(
+        ModelTestBrokerResponse result = simulation.repeating(
                 consumed, () -> isAutomatic ? session.acknowledge(consumed) : session.commit(sequence, consumed));
         if (result.isAccepted()) {
             session.endTransaction();
@@ -100,9 +100,9 @@ final class WireClients implements ClientDriver {
         return result;
     }
 
-    private DriverResponse complete(SessionId id, List<ObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
+    private ModelTestBrokerResponse complete(ModelSessionId id, List<ModelTestObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
         WireSession session = session(id);
-        DriverResponse result = simulation.repeating(consumed, () -> {
+        ModelTestBrokerResponse result = simulation.repeating(consumed, () -> {
             session.endBranch(consumed, end);
             return session.complete(session.branch(), verb);
         });
@@ -112,8 +112,8 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void rollBack(SessionId id, List<ObservedDelivery> seen) {
-        if (id.mode() == SessionId.Mode.XA) {
+    public void rollBack(ModelSessionId id, List<ModelTestObservedDelivery> seen) {
+        if (id.mode() == ModelSessionId.Mode.XA) {
             complete(id, seen, random().nextBoolean() ? BranchEnd.SUCCESS : BranchEnd.FAIL, BranchVerb.ROLLBACK);
             return;
         }
@@ -127,21 +127,21 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public String branch(SessionId id) {
+    public String branch(ModelSessionId id) {
         return session(id).branch();
     }
 
     @Override
-    public DriverResponse prepare(SessionId id, List<ObservedDelivery> consumed) {
+    public ModelTestBrokerResponse prepare(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
         return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.PREPARE);
     }
 
     @Override
-    public DriverResponse decide(String branch, ModelBranchDecision decision) {
-        WireSession session = simulation.admin().session(SessionId.Mode.XA);
-        DriverResponse result =
+    public ModelTestBrokerResponse decide(String branch, ModelXaBranchDecision decision) {
+        WireSession session = simulation.admin().session(ModelSessionId.Mode.XA);
+        ModelTestBrokerResponse result =
                 simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
-        if (decision == ModelBranchDecision.OPERATOR_COMMIT || decision == ModelBranchDecision.OPERATOR_ROLLBACK) {
+        if (decision == ModelXaBranchDecision.OPERATOR_COMMIT || decision == ModelXaBranchDecision.OPERATOR_ROLLBACK) {
             simulation.repeating(() -> session.complete(branch, BranchVerb.FORGET));
         }
         return result;
@@ -149,30 +149,30 @@ final class WireClients implements ClientDriver {
 
     @Override
     public Set<String> preparedBranches() {
-        return simulation.admin().session(SessionId.Mode.XA).preparedBranches();
+        return simulation.admin().session(ModelSessionId.Mode.XA).preparedBranches();
     }
 
     @Override
-    public DriverResponse open(ConsumerSpec spec) {
+    public ModelTestBrokerResponse open(ModelConsumerSpec spec) {
         WireApplication client = simulation.client(spec.session().client());
         WireConsumer consumer = new WireConsumer(spec.id(), spec.session(), spec);
-        DriverResponse result = consumer.open(client.wire, false, 0).result();
+        ModelTestBrokerResponse result = consumer.open(client.wire, false, 0).result();
         if (result.isAccepted()) {
             client.consumers.put(spec.id(), consumer);
         }
-        if (spec.fromMs() != ConsumerSpec.NOW) {
+        if (spec.fromMs() != ModelConsumerSpec.NOW) {
             simulation.broker.idle(BrokerSimulation.CLOCK_CHECK_MS);
         }
         return result;
     }
 
     @Override
-    public void close(int id, List<ObservedDelivery> seen) {
+    public void close(int id, List<ModelTestObservedDelivery> seen) {
         WireApplication client = simulation.ownerOf(id);
         WireConsumer consumer = client.consumers.get(id);
         consumer.held
                 .keySet()
-                .retainAll(seen.stream().map(ObservedDelivery::tag).collect(Collectors.toSet()));
+                .retainAll(seen.stream().map(ModelTestObservedDelivery::tag).collect(Collectors.toSet()));
         consumer.close(client.wire);
         client.forget(List.of());
         if (consumer.isVolatile()) {
@@ -207,12 +207,12 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public List<ObservedDelivery> takeDeliveries() {
+    public List<ModelTestObservedDelivery> takeDeliveries() {
         return simulation.takeDeliveries();
     }
 
     @Override
-    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
+    public void giveBack(ModelTestObservedDelivery delivery, boolean isExpired) {
         WireApplication client = simulation.ownerOf(delivery.consumer());
         WireConnection wire = client.wire;
         if (isExpired) {
@@ -232,12 +232,12 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void forget(List<ObservedDelivery> deliveries) {
+    public void forget(List<ModelTestObservedDelivery> deliveries) {
         deliveries.forEach(delivery -> simulation.ownerOf(delivery.consumer()).forget(List.of(delivery)));
     }
 
     @Override
-    public List<ObservedDelivery> load(List<ObservedDelivery> deliveries, SessionId session, int id) {
+    public List<ModelTestObservedDelivery> load(List<ModelTestObservedDelivery> deliveries, ModelSessionId session, int id) {
         WireApplication client = simulation.client(session.client());
         WireConsumer source = client.consumers.get(deliveries.get(0).consumer());
         client.wire
@@ -256,18 +256,18 @@ final class WireClients implements ClientDriver {
         WireConsumer loaded = new WireConsumer(id, session, source.spec);
         loaded.isClosed = true;
         client.consumers.put(id, loaded);
-        List<ObservedDelivery> renamed = new ArrayList<>();
-        for (ObservedDelivery each : deliveries) {
+        List<ModelTestObservedDelivery> renamed = new ArrayList<>();
+        for (ModelTestObservedDelivery each : deliveries) {
             long tag = loaded.nextDeliveryId++;
             loaded.held.put(tag, source.held.remove(each.tag()));
-            renamed.add(new ObservedDelivery(
+            renamed.add(new ModelTestObservedDelivery(
                     id, tag, each.count(), each.destination(), each.headers(), each.properties(), each.body()));
         }
         return renamed;
     }
 
     @Override
-    public List<ObservedDelivery> browse(DestinationAddress queue, ModelSelector selector) {
+    public List<ModelTestObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
         WireApplication client = simulation.admin();
         client.browsed.clear();
         BrowseAnsweredDecoder answer = null;
@@ -294,7 +294,7 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public DriverResponse unsubscribe(int client, String subscription) {
+    public ModelTestBrokerResponse unsubscribe(int client, String subscription) {
         WireConnection wire = simulation.client(client).wire;
         return simulation.repeating(() -> wire.ask(request -> new UnsubscribeEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -305,15 +305,15 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void createTemporary(int client, DestinationAddress address) {
+    public void createTemporary(int client, ModelDestinationName address) {
         simulation.client(client).createTemporary(address);
         simulation.client(client).temporaries.add(address);
     }
 
     @Override
-    public DriverResponse deleteTemporary(int client, DestinationAddress address) {
+    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName address) {
         WireConnection wire = simulation.client(client).wire;
-        DriverResponse result = wire.ask(request -> new DeleteTemporaryEncoder()
+        ModelTestBrokerResponse result = wire.ask(request -> new DeleteTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
                         .destinationKind(WireMessages.kind(address))

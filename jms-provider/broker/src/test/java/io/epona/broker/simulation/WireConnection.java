@@ -16,7 +16,7 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
-import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -57,8 +57,8 @@ final class WireConnection {
             return response.code() == 0 ? null : response.code() + " " + response.text();
         }
 
-        DriverResponse result() {
-            return new DriverResponse(0, error());
+        ModelTestBrokerResponse result() {
+            return new ModelTestBrokerResponse(0, error());
         }
 
         Frame accepted() {

@@ -3,9 +3,9 @@ package io.epona.broker.simulation;
 import io.epona.protocol.wire.CloseConsumerEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
-import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 /** What a client knows of one of its consumers. */
 final class WireConsumer {
     final int id;
-    final ConsumerSpec spec;
-    final SessionId session;
+    final ModelConsumerSpec spec;
+    final ModelSessionId session;
     /** The deliveries that are not settled, by their ids. */
     final SortedMap<Long, Held> held = new TreeMap<>();
 
@@ -25,7 +25,7 @@ final class WireConsumer {
     record Held(long messageNumber, boolean isPersistent) {}
 
     /** @param spec of a loaded consumer, that of its source */
-    WireConsumer(int id, SessionId session, ConsumerSpec spec) {
+    WireConsumer(int id, ModelSessionId session, ModelConsumerSpec spec) {
         this.id = id;
         this.session = session;
         this.spec = spec;
@@ -33,7 +33,7 @@ final class WireConsumer {
 
     /** Whether its queue or subscription ends with the broker. */
     boolean isVolatile() {
-        DestinationAddress destination = spec.destination();
+        ModelDestinationName destination = spec.destination();
         return destination.isTemporary()
                 || destination.isTopic() && !spec.kind().isDurable();
     }
@@ -41,10 +41,10 @@ final class WireConsumer {
     /** Whether both consume from the same non-durable subscription. */
     boolean sharesSubscriptionWith(WireConsumer other) {
         return spec.id() == other.spec.id()
-                || spec.kind() == ConsumerSpec.Kind.SHARED
-                        && other.spec.kind() == ConsumerSpec.Kind.SHARED
+                || spec.kind() == ModelConsumerSpec.Kind.SHARED
+                        && other.spec.kind() == ModelConsumerSpec.Kind.SHARED
                         && spec.subscription().equals(other.spec.subscription())
-                        && SessionId.clientId(session.client()).equals(SessionId.clientId(other.session.client()));
+                        && ModelSessionId.clientId(session.client()).equals(ModelSessionId.clientId(other.session.client()));
     }
 
     /**
@@ -79,7 +79,7 @@ final class WireConsumer {
                 .nextDeliveryId(nextDeliveryId)
                 .heldMore(moreCount)
                 .priority(spec.priority())
-                .from(isResumed ? ConsumerSpec.NOW : position(spec.fromMs()));
+                .from(isResumed ? ModelConsumerSpec.NOW : position(spec.fromMs()));
         frame.flags()
                 .clear()
                 .resumed(isResumed)
@@ -97,7 +97,7 @@ final class WireConsumer {
 
     /** A start in history is given as the last microsecond before it. */
     static long position(long fromMs) {
-        return fromMs <= ConsumerSpec.START ? fromMs : TimeUnit.MILLISECONDS.toMicros(fromMs) - 1;
+        return fromMs <= ModelConsumerSpec.START ? fromMs : TimeUnit.MILLISECONDS.toMicros(fromMs) - 1;
     }
 
     /** Closes the consumer. The broker keeps its unacknowledged deliveries for the session. */

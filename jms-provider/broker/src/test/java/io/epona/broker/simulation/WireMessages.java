@@ -11,9 +11,9 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesDecoder;
 import io.epona.protocol.wire.ValuesEncoder;
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelTestObservedDelivery;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ import org.agrona.DirectBuffer;
 final class WireMessages {
     private WireMessages() {}
 
-    static DestinationKind kind(DestinationAddress address) {
+    static DestinationKind kind(ModelDestinationName address) {
         return address.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE;
     }
 
@@ -85,15 +85,15 @@ final class WireMessages {
     }
 
     /** @param checksum as the broker has sent it with the message */
-    static ObservedDelivery decode(int consumer, long tag, int count, byte[] encoded, int checksum) {
+    static ModelTestObservedDelivery decode(int consumer, long tag, int count, byte[] encoded, int checksum) {
         if (checksum != MessageChecksum.of(encoded, 0, encoded.length)) {
             throw new AssertionError("checksum is wrong or missing: consumer=" + consumer + " checksum=" + checksum);
         }
         MessageDecoder message = new MessageDecoder().wrapAndApplyHeader(wrap(encoded), 0, new MessageHeaderDecoder());
-        ObservedDelivery.Headers headers = new ObservedDelivery.Headers(
+        ModelTestObservedDelivery.Headers headers = new ModelTestObservedDelivery.Headers(
                 message.flags().persistent(), message.priority(), message.expirationMs() != 0);
-        DestinationAddress destination =
-                new DestinationAddress(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
+        ModelDestinationName destination =
+                new ModelDestinationName(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
         message.skipMessageId();
         message.skipCorrelationId();
         message.skipJmsType();
@@ -102,7 +102,7 @@ final class WireMessages {
         message.getProperties(values, 0, values.length);
         byte[] body = new byte[message.bodyLength()];
         message.getBody(body, 0, body.length);
-        return new ObservedDelivery(consumer, tag, count, destination, headers, properties(values), body);
+        return new ModelTestObservedDelivery(consumer, tag, count, destination, headers, properties(values), body);
     }
 
     private static Map<String, String> properties(byte[] encoded) {

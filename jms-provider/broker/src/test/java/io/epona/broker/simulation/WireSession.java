@@ -2,7 +2,7 @@ package io.epona.broker.simulation;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.TransactionCheckProtocol;
+import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.BranchAnsweredDecoder;
@@ -23,13 +23,13 @@ import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchEncoder;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.SeededBody;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.SeededTestMessageBody;
+import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ final class WireSession {
     private static final String CHECKED_PREFIX = "checked-";
 
     private final WireConnection wire;
-    private final SessionId id;
+    private final ModelSessionId id;
     private final long producerId;
     private final boolean isChecked;
     private final List<byte[]> pending = new ArrayList<>();
@@ -64,7 +64,7 @@ final class WireSession {
     private boolean isInBranch;
 
     /** @param isChecked whether the session's branches are checked transactions */
-    WireSession(WireConnection wire, SessionId id, long producerId, boolean isChecked) {
+    WireSession(WireConnection wire, ModelSessionId id, long producerId, boolean isChecked) {
         this.wire = wire;
         this.id = id;
         this.producerId = producerId;
@@ -160,13 +160,13 @@ final class WireSession {
     void sendDamaged(Random random) {
         byte[] message = WireMessages.encode(new ModelMessage(
                 "damaged",
-                DestinationAddress.queue("damaged"),
+                ModelDestinationName.queue("damaged"),
                 true,
                 0,
                 0,
                 0,
                 ModelMessageProperties.NONE,
-                new SeededBody(0, random.nextInt(100))));
+                new SeededTestMessageBody(0, random.nextInt(100))));
         int checksum = MessageChecksum.of(message, 0, message.length);
         message[random.nextInt(message.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
         write(message, false, lastSequence + 1, checksum);
@@ -186,23 +186,23 @@ final class WireSession {
     }
 
     /** @param sequence 0 for a send that is not confirmed */
-    DriverResponse outcome(long sequence) {
+    ModelTestBrokerResponse outcome(long sequence) {
         if (sequence == 0) {
-            return DriverResponse.ACCEPTED;
+            return ModelTestBrokerResponse.ACCEPTED;
         }
         wire.await(() -> isSettled(sequence), "send or commit");
-        return new DriverResponse(0, rejections.get(sequence));
+        return new ModelTestBrokerResponse(0, rejections.get(sequence));
     }
 
     void sendInTransaction(byte[] message) {
-        if (id.mode() == SessionId.Mode.XA) {
+        if (id.mode() == ModelSessionId.Mode.XA) {
             ensureBranch();
         }
         pending.add(message);
         write(message, true, pending.size());
     }
 
-    DriverResponse commit(long sequence, List<ObservedDelivery> consumed) {
+    ModelTestBrokerResponse commit(long sequence, List<ModelTestObservedDelivery> consumed) {
         CommitEncoder frame = new CommitEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .session(number())
@@ -220,9 +220,9 @@ final class WireSession {
 
     private record Range(int consumer, long from, long to) {}
 
-    private static List<Range> ranges(List<ObservedDelivery> deliveries) {
+    private static List<Range> ranges(List<ModelTestObservedDelivery> deliveries) {
         List<Range> ranges = new ArrayList<>();
-        for (ObservedDelivery delivery : deliveries) {
+        for (ModelTestObservedDelivery delivery : deliveries) {
             Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
             if (last != null && last.consumer() == delivery.consumer() && last.to() + 1 == delivery.tag()) {
                 ranges.set(ranges.size() - 1, new Range(last.consumer(), last.from(), delivery.tag()));
@@ -234,7 +234,7 @@ final class WireSession {
     }
 
     /** Acknowledges as the automatic modes do, and asks for the confirmation. */
-    DriverResponse acknowledge(List<ObservedDelivery> consumed) {
+    ModelTestBrokerResponse acknowledge(List<ModelTestObservedDelivery> consumed) {
         long sequence = ++lastAcknowledgement;
         for (List<Range> each : List.of(ranges(consumed), List.<Range>of())) {
             AcknowledgeEncoder frame = new AcknowledgeEncoder()
@@ -247,10 +247,10 @@ final class WireSession {
             wire.write(frame.limit());
         }
         wire.await(() -> confirmedAcknowledgement >= sequence, "acknowledgement");
-        return DriverResponse.ACCEPTED;
+        return ModelTestBrokerResponse.ACCEPTED;
     }
 
-    void recover(List<ObservedDelivery> seen) {
+    void recover(List<ModelTestObservedDelivery> seen) {
         Map<Integer, Long> lastSeen = new TreeMap<>();
         seen.forEach(delivery -> lastSeen.merge(delivery.consumer(), delivery.tag(), Math::max));
         wire.ask(request -> {
@@ -278,7 +278,7 @@ final class WireSession {
     }
 
     private static int formatId(String branch) {
-        return branch.startsWith(CHECKED_PREFIX) ? TransactionCheckProtocol.formatId(0) : FORMAT_ID;
+        return branch.startsWith(CHECKED_PREFIX) ? TransactionStatusCheckProtocol.formatId(0) : FORMAT_ID;
     }
 
     private void ensureBranch() {
@@ -289,7 +289,7 @@ final class WireSession {
     }
 
     private void startBranch(BranchStart start) {
-        DriverResponse started = answer(wire.ask(request -> new StartBranchEncoder()
+        ModelTestBrokerResponse started = answer(wire.ask(request -> new StartBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .session(number())
@@ -306,7 +306,7 @@ final class WireSession {
     }
 
     /** Ends the session's association with its branch. A failure surfaces when the branch is completed. */
-    void endBranch(List<ObservedDelivery> consumed, BranchEnd end) {
+    void endBranch(List<ModelTestObservedDelivery> consumed, BranchEnd end) {
         ensureBranch();
         wire.ask(request -> {
             EndBranchEncoder frame = new EndBranchEncoder()
@@ -330,7 +330,7 @@ final class WireSession {
     }
 
     /** @param branch of any session */
-    DriverResponse complete(String branch, BranchVerb verb) {
+    ModelTestBrokerResponse complete(String branch, BranchVerb verb) {
         wire.coverage().verbs.add(verb);
         return answer(wire.ask(request -> new CompleteBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -344,12 +344,12 @@ final class WireSession {
                 .limit()));
     }
 
-    private static DriverResponse answer(WireConnection.Frame frame) {
+    private static ModelTestBrokerResponse answer(WireConnection.Frame frame) {
         BranchAnsweredDecoder answer =
                 new BranchAnsweredDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
         return answer.code() == 0
-                ? DriverResponse.ACCEPTED
-                : DriverResponse.rejected("XA " + answer.code() + " " + answer.text());
+                ? ModelTestBrokerResponse.ACCEPTED
+                : ModelTestBrokerResponse.rejected("XA " + answer.code() + " " + answer.text());
     }
 
     Set<String> preparedBranches() {

@@ -14,8 +14,8 @@ import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.JournalConfig;
-import io.epona.journal.RecordView;
-import io.epona.journal.RecoveryHandler;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
@@ -35,9 +35,9 @@ class CheckpointContentTest {
     @TempDir
     Path directory;
 
-    private final EffectWriter effects = new EffectWriter(Durability.OS);
+    private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
 
-    private SegmentJournal open(RecoveryHandler handler) throws Exception {
+    private SegmentJournal open(JournalRecoveryHandler handler) throws Exception {
         return SegmentJournal.open(
                 JournalConfig.builder(directory).segmentLength(1 << 20).build(), handler, new DurabilityListener() {
                     @Override
@@ -52,10 +52,10 @@ class CheckpointContentTest {
                 });
     }
 
-    private void write(Consumer<EffectWriter> statements) throws Exception {
+    private void write(Consumer<JournalEffectWriter> statements) throws Exception {
         try (SegmentJournal journal = open(view -> {})) {
             CheckpointWriter writer = journal.beginCheckpoint();
-            CheckpointSink sink = new CheckpointSink(writer);
+            CheckpointEffectSink sink = new CheckpointEffectSink(writer);
             effects.open(sink);
             statements.accept(effects);
             sink.flush();
@@ -63,18 +63,18 @@ class CheckpointContentTest {
         }
     }
 
-    private void read(CheckpointSink.EffectHandler handler) throws Exception {
+    private void read(CheckpointEffectSink.EffectHandler handler) throws Exception {
         boolean[] isRead = new boolean[1];
-        open(new RecoveryHandler() {
+        open(new JournalRecoveryHandler() {
                     @Override
                     public boolean onCheckpoint(CheckpointReader reader) {
-                        CheckpointSink.read(reader, handler);
+                        CheckpointEffectSink.read(reader, handler);
                         isRead[0] = true;
                         return true;
                     }
 
                     @Override
-                    public void onRecord(RecordView view) {
+                    public void onRecord(JournalRecordView view) {
                         throw new AssertionError("there are no records");
                     }
                 })
@@ -82,7 +82,7 @@ class CheckpointContentTest {
         assertTrue(isRead[0], "no checkpoint");
     }
 
-    private static void writeRuns(MessageQueue queue, EffectWriter to) {
+    private static void writeRuns(MessageQueue queue, JournalEffectWriter to) {
         long last = 0;
         for (QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, last);
                 chunk != null;
@@ -126,7 +126,7 @@ class CheckpointContentTest {
         write(to -> writeRuns(queue, to));
 
         MessageQueue restored = new MessageQueue(3, "orders", true, work -> {});
-        PackedQueueEntries packed = new PackedQueueEntries();
+        CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
         MessagesIndexedDecoder run = new MessagesIndexedDecoder();
         read((type, buffer, offset) -> {
             assertEquals(MessagesIndexedDecoder.TEMPLATE_ID, type);
@@ -139,7 +139,7 @@ class CheckpointContentTest {
         assertEquals(entries(queue), entries(restored), "seed=" + seed);
     }
 
-    private static void apply(ProducerSequences producers, int type, DirectBuffer buffer, int offset) {
+    private static void apply(DuplicateSendDetector producers, int type, DirectBuffer buffer, int offset) {
         MessageHeaderDecoder header = new MessageHeaderDecoder();
         if (type == SequenceRejectedDecoder.TEMPLATE_ID) {
             SequenceRejectedDecoder effect = new SequenceRejectedDecoder().wrapAndApplyHeader(buffer, offset, header);
@@ -152,7 +152,7 @@ class CheckpointContentTest {
 
     @Test
     void shouldKeepSequencesAndRejections() throws Exception {
-        ProducerSequences producers = new ProducerSequences();
+        DuplicateSendDetector producers = new DuplicateSendDetector();
         producers.advance(1, 10, 800);
         producers.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
         producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
@@ -160,7 +160,7 @@ class CheckpointContentTest {
 
         write(to -> producers.checkpointSteps().forEach(statement -> statement.accept(to)));
 
-        ProducerSequences restored = new ProducerSequences();
+        DuplicateSendDetector restored = new DuplicateSendDetector();
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
         assertEquals(10, restored.lastSequence(1));
         assertEquals(producers.rejections(1), restored.rejections(1));
@@ -170,10 +170,10 @@ class CheckpointContentTest {
 
     @Test
     void shouldWriteRejectionsMissingFromTheJournalOnce() throws Exception {
-        ProducerSequences producers = new ProducerSequences();
+        DuplicateSendDetector producers = new DuplicateSendDetector();
         producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
         producers.rejectUnrecorded(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
-        ProducerSequences restored = new ProducerSequences();
+        DuplicateSendDetector restored = new DuplicateSendDetector();
 
         write(to -> {
             producers.recordPendingRejections(1, to);
@@ -192,12 +192,12 @@ class CheckpointContentTest {
 
     @Test
     void shouldRewriteOnlyStateRecordedBeforeAPosition() throws Exception {
-        ProducerSequences producers = new ProducerSequences();
+        DuplicateSendDetector producers = new DuplicateSendDetector();
         producers.advance(1, 10, 800);
         producers.advance(2, 20, 1_600);
         producers.reject(3, 5, ErrorCode.TRANSACTION_ROLLED_BACK, 100);
         producers.advance(3, 30, 1_600);
-        ProducerSequences restored = new ProducerSequences();
+        DuplicateSendDetector restored = new DuplicateSendDetector();
 
         write(to -> {
             assertTrue(producers.rewriteBefore(1_000, to, 100));

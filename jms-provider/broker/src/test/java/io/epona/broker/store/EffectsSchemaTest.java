@@ -35,7 +35,7 @@ class EffectsSchemaTest {
     private record Part(int sinceVersion, String line, Element element) {}
 
     static IntStream versions() {
-        return IntStream.rangeClosed(EffectsFormat.BASELINE, EffectsFormat.SUPPORTED);
+        return IntStream.rangeClosed(EffectsSchemaVersions.BASELINE, EffectsSchemaVersions.SUPPORTED);
     }
 
     @ParameterizedTest
@@ -51,7 +51,7 @@ class EffectsSchemaTest {
     @Test
     void shouldHaveNothingLaterThanTheVersionOfTheSchema() throws Exception {
         for (Part part : parts(Files.readString(SCHEMA))) {
-            assertTrue(part.sinceVersion() <= EffectsFormat.SUPPORTED, "raise the schema's version: " + part.line());
+            assertTrue(part.sinceVersion() <= EffectsSchemaVersions.SUPPORTED, "raise the schema's version: " + part.line());
         }
     }
 
@@ -62,8 +62,8 @@ class EffectsSchemaTest {
                 int type = Integer.parseInt(part.element().getAttribute("id"));
                 assertEquals(
                         part.sinceVersion(),
-                        VersionedSink.sinceVersion(type),
-                        "VersionedSink.sinceVersion of " + part.line());
+                        VersionCheckingEffectSink.sinceVersion(type),
+                        "VersionCheckingEffectSink.sinceVersion of " + part.line());
             }
         }
     }
@@ -79,7 +79,7 @@ class EffectsSchemaTest {
     void shouldNoticeAChangeOfTheBaseline(String before, String inserted) throws Exception {
         String changed = Files.readString(SCHEMA).replaceFirst(before, inserted + before);
 
-        assertNotEquals(recordedLayout(EffectsFormat.BASELINE), layout(changed, EffectsFormat.BASELINE));
+        assertNotEquals(recordedLayout(EffectsSchemaVersions.BASELINE), layout(changed, EffectsSchemaVersions.BASELINE));
     }
 
     private static String recordedLayout(int version) throws IOException {
@@ -108,7 +108,7 @@ class EffectsSchemaTest {
                 .parse(new ByteArrayInputStream(schema.getBytes(StandardCharsets.UTF_8)))
                 .getDocumentElement();
         List<Part> parts = new ArrayList<>();
-        collect(root, "", EffectsFormat.BASELINE, parts);
+        collect(root, "", EffectsSchemaVersions.BASELINE, parts);
         return parts;
     }
 

@@ -51,7 +51,7 @@ public final class DelayedMessages {
 
     private MessagesHandled handle(String selector, long dueMs, long limit, LongConsumer progress) throws JMSException {
         AdminRequestSender.QueueSelection selection = new AdminRequestSender.QueueSelection(queue, selector);
-        return AdminPaging.runInBatches(
+        return AdminRequestPager.runInBatches(
                 (place, count) -> administration.reschedule(selection, dueMs, place, count), limit, progress);
     }
 }

@@ -1,11 +1,11 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.AdminRequestSender.QueueSelection;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.protocol.EponaUri;
@@ -59,7 +59,7 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
         ResumableConnection link = ResumableConnection.connect(
-                new ConnectTarget(parse(uri), Credentials.of(userName, password)), failure -> {
+                new BrokerUriAndCredentials(parse(uri), Credentials.of(userName, password)), failure -> {
                     // The next call reports the failure.
                 });
         boolean isOpen = false;
@@ -89,7 +89,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @param pattern a name pattern, with {@code *} for one word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
-        AdminPaging.forEachRow(
+        AdminRequestPager.forEachRow(
                 after -> administration.listDestinations(DestinationKind.NONE, after, PAGE_ROWS, pattern),
                 row -> consumer.accept(info(row)));
     }
@@ -122,7 +122,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     private void requireVersion(int version) throws JMSException {
         if (link.protocolVersion() < version) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old for this operation: protocolVersion=" + link.protocolVersion() + " wanted="
                             + version);
@@ -154,7 +154,7 @@ public final class EponaAdmin implements AutoCloseable {
     /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        AdminPaging.forEachRow(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
+        AdminRequestPager.forEachRow(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }
@@ -190,7 +190,7 @@ public final class EponaAdmin implements AutoCloseable {
                 row.counts().inFlight(),
                 row.counts().bytes(),
                 row.counts().consumers());
-        AdminPaging.forEachRow(
+        AdminRequestPager.forEachRow(
                 after -> administration.listSubscriptions(topic, after, PAGE_ROWS),
                 row -> infos.add(toInfo.apply(row)));
         return infos;
@@ -204,7 +204,7 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public void reload() throws JMSException {
         if (link.protocolVersion() < Protocol.RELOAD_VERSION) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old to reload, restart it instead: protocolVersion=" + link.protocolVersion());
         }
@@ -331,7 +331,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     private MessagesHandled purge(QueueSelection selection, boolean isForced, long limit, LongConsumer progress)
             throws JMSException {
-        return AdminPaging.runInBatches(
+        return AdminRequestPager.runInBatches(
                 (place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
     }
 
@@ -349,7 +349,7 @@ public final class EponaAdmin implements AutoCloseable {
             throws JMSException {
         QueueSelection selection = selection(queue, selector);
         Objects.requireNonNull(target, "target");
-        return AdminPaging.runInBatches(
+        return AdminRequestPager.runInBatches(
                 (place, count) -> administration.move(selection, target, place, count), limit, progress);
     }
 
@@ -441,7 +441,7 @@ public final class EponaAdmin implements AutoCloseable {
         try {
             destination = EponaDestination.parse(schedule.destination());
         } catch (IllegalArgumentException e) {
-            throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
         }
         administration.createSchedule(
                 destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC,

@@ -1,7 +1,7 @@
 package io.epona.jms.check;
 
 import io.epona.protocol.Protocol;
-import io.epona.protocol.TransactionCheckProtocol;
+import io.epona.protocol.TransactionStatusCheckProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -35,9 +35,9 @@ public record CheckSettings(
     public CheckSettings {
         Objects.requireNonNull(uri, "uri");
         requireShort("group", group);
-        if (askAfterSeconds < 0 || askAfterSeconds > TransactionCheckProtocol.MAX_SECONDS) {
+        if (askAfterSeconds < 0 || askAfterSeconds > TransactionStatusCheckProtocol.MAX_SECONDS) {
             throw new IllegalArgumentException("setting out of range: key=askAfterSeconds value=" + askAfterSeconds
-                    + " allowed=0.." + TransactionCheckProtocol.MAX_SECONDS);
+                    + " allowed=0.." + TransactionStatusCheckProtocol.MAX_SECONDS);
         } else if (maxChecks < 0 || maxChecks > Protocol.MAX_GROUP_COUNT) {
             throw new IllegalArgumentException("setting out of range: key=maxChecks value=" + maxChecks + " allowed=0.."
                     + Protocol.MAX_GROUP_COUNT);

@@ -1,8 +1,8 @@
 package io.epona.jms.check;
 
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.xa.SessionXaBranches;
@@ -10,7 +10,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.TransactionCheckProtocol;
+import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -57,7 +57,7 @@ public final class CheckedTransactions implements AutoCloseable {
      * @param checker null for a process that only sends; another process of the group must then have one
      */
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
-        ConnectTarget way = new ConnectTarget(
+        BrokerUriAndCredentials way = new BrokerUriAndCredentials(
                 EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
         ResumableConnection link = ResumableConnection.connect(
                 way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
@@ -66,7 +66,7 @@ public final class CheckedTransactions implements AutoCloseable {
         try {
             link.handshake("");
             if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
-                throw JmsErrors.of(
+                throw JmsExceptionFactory.of(
                         ErrorCode.NOT_SUPPORTED,
                         "broker is too old for checked transactions: protocolVersion=" + link.protocolVersion());
             }
@@ -74,7 +74,7 @@ public final class CheckedTransactions implements AutoCloseable {
                     .createXAConnection();
             CheckedTransactions opened = new CheckedTransactions(settings, link, connection);
             if (checker != null) {
-                CheckRequestListener.listen(connection, settings, checker, opened::decide);
+                TransactionStatusCheckResponder.listen(connection, settings, checker, opened::decide);
                 connection.start();
             }
             isOpen = true;
@@ -106,7 +106,7 @@ public final class CheckedTransactions implements AutoCloseable {
      */
     public CheckedTransaction prepare(String id, Sending sending) throws JMSException {
         BranchXid xid = BranchXid.of(
-                TransactionCheckProtocol.formatId(settings.askAfterSeconds()),
+                TransactionStatusCheckProtocol.formatId(settings.askAfterSeconds()),
                 CheckSettings.requireShort("id", id).getBytes(StandardCharsets.UTF_8),
                 settings.group().getBytes(StandardCharsets.UTF_8));
         XASession session = take();
@@ -128,7 +128,7 @@ public final class CheckedTransactions implements AutoCloseable {
             isPrepared = true;
             return new CheckedTransaction(this, isEmpty ? null : xid, id);
         } catch (XAException e) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.TRANSACTION_ROLLED_BACK,
                     "messages were not sent: id=" + id + " reason=" + e.getMessage(),
                     e);
@@ -162,9 +162,9 @@ public final class CheckedTransactions implements AutoCloseable {
             branches.complete(verb, xid);
         } catch (XAException e) {
             if (e.errorCode == XAException.XAER_RMFAIL || e.errorCode == XAException.XAER_PROTO) {
-                throw JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
+                throw JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
             } else if (e.errorCode != XAException.XAER_NOTA) {
-                throw JmsErrors.of(
+                throw JmsExceptionFactory.of(
                         ErrorCode.TRANSACTION_ROLLED_BACK,
                         "transaction was completed with a different outcome: " + e.getMessage(),
                         e);

@@ -1,6 +1,6 @@
 package io.epona.jms.destination;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -34,7 +34,7 @@ public interface ConfiguredDestination extends Destination {
                 default -> given;
             };
         } catch (IllegalArgumentException e) {
-            throw JmsErrors.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
         }
     }
 }

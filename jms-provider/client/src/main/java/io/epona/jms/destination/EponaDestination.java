@@ -1,8 +1,8 @@
 package io.epona.jms.destination;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.text.NameValidator;
+import io.epona.protocol.text.JmsNameValidator;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import java.io.Serializable;
@@ -47,7 +47,7 @@ public abstract sealed class EponaDestination implements Destination, Referencea
     }
 
     private static String requireName(String name) {
-        String fault = NameValidator.findProblem(name);
+        String fault = JmsNameValidator.findProblem(name);
         if (fault != null) {
             throw new IllegalArgumentException("destination name " + fault);
         }
@@ -72,7 +72,7 @@ public abstract sealed class EponaDestination implements Destination, Referencea
     /** @param owner null if another connection created it */
     final void delete(TemporaryOwner owner) throws JMSException {
         if (owner == null) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION, "temporary destination belongs to another connection: name=" + name);
         }
         owner.delete(this);

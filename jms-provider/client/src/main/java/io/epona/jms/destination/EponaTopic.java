@@ -19,10 +19,10 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
      * @throws IllegalArgumentException if the name (see {@link EponaDestination}) or the option is invalid
      */
     public EponaTopic(String name) {
-        this(TopicNameWithOptions.of(name));
+        this(TopicNameWithStartPosition.of(name));
     }
 
-    private EponaTopic(TopicNameWithOptions text) {
+    private EponaTopic(TopicNameWithStartPosition text) {
         super(text.name());
         this.isPattern = Wildcards.isPattern(text.name());
         this.from = text.from();
@@ -30,7 +30,7 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
 
     /** Creates a topic with exactly this name, without parsing options. */
     public static EponaTopic named(String name) {
-        return new EponaTopic(new TopicNameWithOptions(name, null));
+        return new EponaTopic(new TopicNameWithStartPosition(name, null));
     }
 
     /**
@@ -42,7 +42,7 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
      */
     public final EponaTopic from(String point) {
         Beginning.parse(point);
-        return new EponaTopic(new TopicNameWithOptions(name(), point));
+        return new EponaTopic(new TopicNameWithStartPosition(name(), point));
     }
 
     /** The start position of new subscriptions. */
@@ -52,7 +52,7 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
 
     @Override
     final String text() {
-        return new TopicNameWithOptions(name(), from).toString();
+        return new TopicNameWithStartPosition(name(), from).toString();
     }
 
     @Override

@@ -1,2 +1,2 @@
-/** How errors become JMS exceptions. Entry type: {@link io.epona.jms.errors.JmsErrors}. Not public API. */
+/** How errors become JMS exceptions. Entry type: {@link io.epona.jms.errors.JmsExceptionFactory}. Not public API. */
 package io.epona.jms.errors;

@@ -1,13 +1,13 @@
 package io.epona.jms.link;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.receive.ConsumerSourceSpec;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SessionTransport;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
@@ -29,13 +29,13 @@ import java.util.function.IntFunction;
 public final class AdminRequestSender {
     private static final int QUOTED_LENGTH = 100;
 
-    private final SessionMonitor monitor;
-    private final PendingRequests requests;
+    private final ClientSessionLock monitor;
+    private final RequestsAwaitingResponse requests;
     private final SessionTransport link;
     /** Responses that carry data, by request number. */
     private final Map<Integer, Object> responses = new HashMap<>();
 
-    AdminRequestSender(SessionContext context, PendingRequests requests, SessionTransport link) {
+    AdminRequestSender(ClientSessionContext context, RequestsAwaitingResponse requests, SessionTransport link) {
         this.link = link;
         this.monitor = context.monitor();
         this.requests = requests;
@@ -81,23 +81,23 @@ public final class AdminRequestSender {
     /** Blocks until the broker responds. */
     public ListingPage listDestinations(DestinationKind kind, ListingRow after, int limit, String pattern)
             throws JMSException {
-        return (ListingPage) call(number -> AdminFrames.listDestinations(number, kind, after, limit, pattern), "list");
+        return (ListingPage) call(number -> AdminRequestEncoder.listDestinations(number, kind, after, limit, pattern), "list");
     }
 
     /** Blocks until the broker responds. */
     public ListingPage listSubscriptions(String topic, ListingRow after, int limit) throws JMSException {
         return (ListingPage)
-                call(number -> AdminFrames.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
+                call(number -> AdminRequestEncoder.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
     }
 
     /** Blocks until the broker has reloaded users and permissions. */
     public void reload() throws JMSException {
-        call(AdminFrames::reload, "reload");
+        call(AdminRequestEncoder::reload, "reload");
     }
 
     /** Blocks until the leader of this term has agreed to step down, or a later one responds. */
     public void stepDown(long term) throws JMSException {
-        call(number -> AdminFrames.stepDown(number, term), "step down term=" + term);
+        call(number -> AdminRequestEncoder.stepDown(number, term), "step down term=" + term);
     }
 
     /** One page of a report, with each row's values by column name, and the cursor for the next page. */
@@ -106,17 +106,17 @@ public final class AdminRequestSender {
     /** Blocks until the broker responds. */
     public ReportPage inspect(String report, String about, long after, int limit) throws JMSException {
         return (ReportPage)
-                call(number -> AdminFrames.inspect(number, report, about, after, limit), "report name=" + report);
+                call(number -> AdminRequestEncoder.inspect(number, report, about, after, limit), "report name=" + report);
     }
 
     /** Blocks until the connection is closed. */
     public void closeConnection(String connection) throws JMSException {
-        call(number -> AdminFrames.closeConnection(number, connection), "close connection=" + connection);
+        call(number -> AdminRequestEncoder.closeConnection(number, connection), "close connection=" + connection);
     }
 
     /** Blocks until the creation is durable. */
     public void create(DestinationKind kind, String name) throws JMSException {
-        call(number -> AdminFrames.create(number, kind, name), "create name=" + name);
+        call(number -> AdminRequestEncoder.create(number, kind, name), "create name=" + name);
     }
 
     /**
@@ -127,13 +127,13 @@ public final class AdminRequestSender {
      */
     public void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        call(number -> AdminFrames.setProperties(number, kind, name, isToBeCreated, changes), "set name=" + name);
+        call(number -> AdminRequestEncoder.setProperties(number, kind, name, isToBeCreated, changes), "set name=" + name);
     }
 
     /** Blocks until the deletion is durable, and returns the number of messages dropped. */
     public long delete(DestinationKind kind, String name, boolean isForced) throws JMSException {
         return ((BulkStepResult)
-                        call(number -> AdminFrames.delete(number, kind, name, isForced), "delete name=" + name))
+                        call(number -> AdminRequestEncoder.delete(number, kind, name, isForced), "delete name=" + name))
                 .count();
     }
 
@@ -146,7 +146,7 @@ public final class AdminRequestSender {
     public BulkStepResult purge(QueueSelection selection, QueueCursor cursor, int limit, boolean isForced)
             throws JMSException {
         return (BulkStepResult) call(
-                number -> AdminFrames.purge(number, selection, cursor, limit, isForced),
+                number -> AdminRequestEncoder.purge(number, selection, cursor, limit, isForced),
                 "purge queue=" + selection.queue());
     }
 
@@ -154,7 +154,7 @@ public final class AdminRequestSender {
     public BulkStepResult move(QueueSelection selection, String target, QueueCursor cursor, int limit)
             throws JMSException {
         return (BulkStepResult) call(
-                number -> AdminFrames.move(number, selection, target, cursor, limit),
+                number -> AdminRequestEncoder.move(number, selection, target, cursor, limit),
                 "move queue=" + selection.queue() + " target=" + target);
     }
 
@@ -175,7 +175,7 @@ public final class AdminRequestSender {
      */
     public BulkStepResult replay(ReplayRange range, QueueCursor cursor) throws JMSException {
         return (BulkStepResult) call(
-                number -> AdminFrames.replay(number, range, cursor, false),
+                number -> AdminRequestEncoder.replay(number, range, cursor, false),
                 "replay source=" + range.source() + " target=" + range.target());
     }
 
@@ -186,7 +186,7 @@ public final class AdminRequestSender {
      */
     public void forgetReplay(ReplayRange range, long replay) throws JMSException {
         call(
-                number -> AdminFrames.replay(number, range, new QueueCursor(replay, 0, 0), true),
+                number -> AdminRequestEncoder.replay(number, range, new QueueCursor(replay, 0, 0), true),
                 "forget replay source=" + range.source() + " target=" + range.target());
     }
 
@@ -198,7 +198,7 @@ public final class AdminRequestSender {
     public BulkStepResult reschedule(QueueSelection selection, long dueMs, QueueCursor cursor, int limit)
             throws JMSException {
         return (BulkStepResult) call(
-                number -> AdminFrames.reschedule(number, selection, dueMs, cursor, limit),
+                number -> AdminRequestEncoder.reschedule(number, selection, dueMs, cursor, limit),
                 "reschedule queue=" + selection.queue());
     }
 
@@ -214,13 +214,13 @@ public final class AdminRequestSender {
             Map<String, String> properties)
             throws JMSException {
         call(
-                number -> AdminFrames.createSchedule(number, kind, destination, appointment, body, properties),
+                number -> AdminRequestEncoder.createSchedule(number, kind, destination, appointment, body, properties),
                 "schedule name=" + appointment.name());
     }
 
     /** Blocks until the deletion is durable. */
     public void deleteSchedule(String name) throws JMSException {
-        call(number -> AdminFrames.deleteSchedule(number, name), "delete schedule=" + name);
+        call(number -> AdminRequestEncoder.deleteSchedule(number, name), "delete schedule=" + name);
     }
 
     /**
@@ -229,7 +229,7 @@ public final class AdminRequestSender {
      *
      * @throws JMSException if the broker no longer has the message, or is too old
      */
-    public ConsumerSourceSpec resolveStartPosition(ConsumerSourceSpec source) throws JMSException {
+    public ConsumerDestinationSpec resolveStartPosition(ConsumerDestinationSpec source) throws JMSException {
         Beginning beginning = source.options().startPosition();
         if (beginning.equals(Beginning.AT_END)) {
             return source;
@@ -239,7 +239,7 @@ public final class AdminRequestSender {
 
     private long position(DestinationKind kind, String destination, Beginning beginning) throws JMSException {
         if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old for subscriptions with a start position: protocolVersion="
                             + link.protocolVersion());
@@ -248,7 +248,7 @@ public final class AdminRequestSender {
         }
         BulkStepResult handled = locate(kind, destination, beginning.messageId());
         if (handled.count() == 0) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
                     "message not found in the log: messageId=" + beginning.messageId() + " destination=" + destination);
         }
@@ -261,7 +261,7 @@ public final class AdminRequestSender {
         while (handled == null || !handled.isComplete()) {
             long after = handled == null ? 0 : handled.place().afterMessage();
             handled = (BulkStepResult) call(
-                    number -> AdminFrames.locate(number, kind, destination, messageId, after),
+                    number -> AdminRequestEncoder.locate(number, kind, destination, messageId, after),
                     "locate messageId=" + messageId);
         }
         return handled;
@@ -270,7 +270,7 @@ public final class AdminRequestSender {
     /** Whether the broker's log contains the message. Blocks during the search. */
     public boolean isStored(String messageId) throws JMSException {
         if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old to search for messages: protocolVersion=" + link.protocolVersion());
         }
@@ -284,7 +284,7 @@ public final class AdminRequestSender {
      */
     public void seek(String clientId, String subscription, Beginning beginning) throws JMSException {
         long position = position(DestinationKind.TOPIC, "", beginning);
-        call(number -> AdminFrames.seek(number, clientId, subscription, position), "seek subscription=" + subscription);
+        call(number -> AdminRequestEncoder.seek(number, clientId, subscription, position), "seek subscription=" + subscription);
     }
 
     /**
@@ -303,7 +303,7 @@ public final class AdminRequestSender {
             // The generated encoders throw these for a text or a group that exceeds its field.
             problem = "limit=" + Protocol.MAX_TEXT_LENGTH + " reason=" + e.getMessage();
         }
-        throw JmsErrors.of(
+        throw JmsExceptionFactory.of(
                 ErrorCode.FRAME_TOO_LONG,
                 "request or one of its fields is too long: " + problem + " request="
                         + Utf8.truncate(what, QUOTED_LENGTH));
@@ -313,7 +313,7 @@ public final class AdminRequestSender {
         requireEncodable(frame.apply(0), what);
         monitor.lock();
         try {
-            PendingRequests.Request request = requests.call(frame, what);
+            RequestsAwaitingResponse.Request request = requests.call(frame, what);
             Object answer = responses.remove(request.number());
             request.throwIfRejected();
             return answer;
@@ -347,7 +347,7 @@ public final class AdminRequestSender {
         int request = (int) frame.request();
         boolean isComplete = frame.complete() != 0;
         long next = frame.next();
-        onResponse(request, new ReportPage(ReportRow.all(frame), next, isComplete));
+        onResponse(request, new ReportPage(MonitoringReportRow.all(frame), next, isComplete));
     }
 
     void onHandled(MessagesHandledDecoder frame) {

@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.ErrorCode;
@@ -33,9 +33,9 @@ import javax.net.ssl.SSLException;
 final class BrokerDialer {
     private final EponaUri uri;
     private final EventLoop loop;
-    private final SharedSockets sockets;
+    private final SharedClientSocketPool sockets;
     private final Function<FrameLink, FrameListener> onConnected;
-    private final Consumer<ClientFailure> onRoundFailed;
+    private final Consumer<ClientErrorCodeAndText> onRoundFailed;
     private final int timeoutMs;
     private final BrokerAddressRotation targets;
     private final Set<String> reasons = new LinkedHashSet<>();
@@ -52,7 +52,7 @@ final class BrokerDialer {
     private int attempt;
 
     private String target = "";
-    private SharedSockets.SocketKey socketKey;
+    private SharedClientSocketPool.SocketKey socketKey;
     /** Whether the current attempt uses an existing shared socket. */
     private boolean isOnSharedSocket;
 
@@ -64,9 +64,9 @@ final class BrokerDialer {
      */
     BrokerDialer(
             EponaUri uri,
-            SharedEventLoop.Lease lease,
+            SharedClientEventLoop.Lease lease,
             Function<FrameLink, FrameListener> onConnected,
-            Consumer<ClientFailure> onRoundFailed) {
+            Consumer<ClientErrorCodeAndText> onRoundFailed) {
         this.uri = uri;
         this.loop = lease.loop();
         this.sockets = lease.sockets();
@@ -109,7 +109,7 @@ final class BrokerDialer {
     }
 
     /** Fails the current attempt and continues with the next address, or ends the round. */
-    void fail(ClientFailure reason) {
+    void fail(ClientErrorCodeAndText reason) {
         failed(attempt, reason, reason.equals(ClientFrameReader.LOST));
     }
 
@@ -123,11 +123,11 @@ final class BrokerDialer {
         return mayReachCluster() && !isRejected;
     }
 
-    private static ClientFailure unreachable(String text) {
-        return new ClientFailure(ErrorCode.CONNECT_FAILED, text);
+    private static ClientErrorCodeAndText unreachable(String text) {
+        return new ClientErrorCodeAndText(ErrorCode.CONNECT_FAILED, text);
     }
 
-    private void failed(int failedAttempt, ClientFailure reason, boolean isDrop) {
+    private void failed(int failedAttempt, ClientErrorCodeAndText reason, boolean isDrop) {
         if (failedAttempt == attempt) {
             stop();
             if (isOnSharedSocket) {
@@ -149,7 +149,7 @@ final class BrokerDialer {
     private void next() {
         if (targets.isRoundOver()) {
             stop();
-            onRoundFailed.accept(new ClientFailure(code, String.join(", ", reasons)));
+            onRoundFailed.accept(new ClientErrorCodeAndText(code, String.join(", ", reasons)));
             return;
         }
         startTimer();
@@ -192,7 +192,7 @@ final class BrokerDialer {
     }
 
     private void connect(int current) {
-        socketKey = new SharedSockets.SocketKey(
+        socketKey = new SharedClientSocketPool.SocketKey(
                 targets.nextAddress(),
                 uri.tls(),
                 uri.tls() == null ? null : targets.host().name());
@@ -212,14 +212,14 @@ final class BrokerDialer {
             Transports.connect(socketKey.address(), timeoutMs, endpoint(current))
                     .addListener(future -> onOutcome(current, future.cause()));
         } else {
-            SharedSockets.SocketKey wanted = socketKey;
+            SharedClientSocketPool.SocketKey wanted = socketKey;
             // Reading certificate files can block too.
             CompletableFuture.supplyAsync(() -> engine(wanted), BrokerDialer::resolve)
                     .whenCompleteAsync((engine, failure) -> dialSecurely(current, engine, failure), loop);
         }
     }
 
-    private static SSLEngine engine(SharedSockets.SocketKey socketKey) {
+    private static SSLEngine engine(SharedClientSocketPool.SocketKey socketKey) {
         try {
             return socketKey.tls().engine(socketKey.host(), socketKey.address().getPort());
         } catch (TlsException e) {
@@ -253,7 +253,7 @@ final class BrokerDialer {
             boolean isOfTls = cause instanceof TlsException || cause instanceof SSLException;
             failed(
                     current,
-                    new ClientFailure(
+                    new ClientErrorCodeAndText(
                             isOfTls ? ErrorCode.TLS_FAILED : ErrorCode.CONNECT_FAILED,
                             cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()),
                     isDrop(cause));

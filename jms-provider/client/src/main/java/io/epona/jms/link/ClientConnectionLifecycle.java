@@ -1,7 +1,7 @@
 package io.epona.jms.link;
 
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -46,11 +46,11 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private final FrameRoutingTable routes;
     private final TemporaryDestinationRegistry temporaryNames;
     private final InboundFrameRouter router;
-    private final Consumer<ClientFailure> onFailure;
+    private final Consumer<ClientErrorCodeAndText> onFailure;
     private final BrokerDialer dialer;
     private final ReconnectScheduler resumption;
     private final ClientHeartbeats heartbeats;
-    private final ResendLimit resends = new ResendLimit();
+    private final DamagedMessageResendLimit resends = new DamagedMessageResendLimit();
     private ClientConnectionIdentity identity;
     private volatile ClientConnectionState state = ClientConnectionState.NEW;
     private ClientFrameReader reader;
@@ -66,18 +66,18 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isHandshakeRequested;
-    private ClientFailure failure;
+    private ClientErrorCodeAndText failure;
     private volatile long brokerRunId;
     private volatile int protocolVersion;
     private volatile boolean checksSends;
 
     ClientConnectionLifecycle(
-            ConnectTarget target,
-            SharedEventLoop.Lease lease,
+            BrokerUriAndCredentials target,
+            SharedClientEventLoop.Lease lease,
             ClientFrameWriter writer,
             FrameRoutingTable routes,
             TemporaryDestinationRegistry temporaryNames,
-            Consumer<ClientFailure> onFailure) {
+            Consumer<ClientErrorCodeAndText> onFailure) {
         this.uri = target.uri();
         identity = ClientConnectionIdentity.of(uri);
         this.credentials = target.credentials();
@@ -145,7 +145,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     void handshake(String clientId, CompletableFuture<Void> outcome) {
         waiting = outcome;
         if (state == ClientConnectionState.CLOSED) {
-            fail(waiting, new ClientFailure(ErrorCode.CLOSED, "connection is closed"));
+            fail(waiting, new ClientErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
             return;
         }
         isHandshakeRequested = true;
@@ -191,7 +191,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         if (state == ClientConnectionState.DIALING || state == ClientConnectionState.IDLE) {
             moveTo(ClientConnectionState.GREETING);
         }
-        reader.writeNow(ConnectionControlFrames.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS)));
+        reader.writeNow(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS)));
     }
 
     @Override
@@ -200,7 +200,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             return;
         }
         if (welcome.protocolVersion() < Protocol.MIN_VERSION || welcome.protocolVersion() > Protocol.VERSION) {
-            from.end(new ClientFailure(
+            from.end(new ClientErrorCodeAndText(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known="
                             + Protocol.MIN_VERSION + "-" + Protocol.VERSION));
@@ -238,7 +238,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             resuming.poll();
         }
         if (resuming.isEmpty()) {
-            writer.write(ConnectionControlFrames.resumeComplete());
+            writer.write(ConnectionFrameEncoder.resumeComplete());
             moveTo(ClientConnectionState.LIVE);
             LOG.info(
                     "connection resumed: broker={} lostForMs={}",
@@ -258,14 +258,14 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         if (failure != null) {
             session.events().onFailure(failure);
         } else if (state == ClientConnectionState.CLOSED) {
-            session.events().onFailure(new ClientFailure(ErrorCode.CLOSED, "connection is closed"));
+            session.events().onFailure(new ClientErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
         } else if (reader != null && reader.isWelcomed()) {
             session.events().onLink(true);
         }
     }
 
     @Override
-    public void onEnded(ClientFrameReader from, ClientFailure reason) {
+    public void onEnded(ClientFrameReader from, ClientErrorCodeAndText reason) {
         dialer.onEnded(from.link());
         if (state == ClientConnectionState.CLOSED) {
             closed.complete(null);
@@ -282,7 +282,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         heartbeats.stop();
         writer.detach();
         if (wasWelcomed && reason.code() == ErrorCode.DAMAGED_IN_TRANSIT && !resends.mayRetry(reason.text())) {
-            fail(new ClientFailure(reason.code(), reason.text() + " attempts=" + ResendLimit.MAX_ATTEMPTS));
+            fail(new ClientErrorCodeAndText(reason.code(), reason.text() + " attempts=" + DamagedMessageResendLimit.MAX_ATTEMPTS));
             return;
         }
         switch (state) {
@@ -296,14 +296,14 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         }
     }
 
-    private void onHandshakeFailed(ClientFailure reason) {
+    private void onHandshakeFailed(ClientErrorCodeAndText reason) {
         if (FATAL_CODES.contains(reason.code())) {
             dialer.stop();
             moveTo(ClientConnectionState.NEW);
             boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
             fail(
                     waiting,
-                    isOfLogin ? new ClientFailure(reason.code(), reason.text() + "; check the credentials") : reason);
+                    isOfLogin ? new ClientErrorCodeAndText(reason.code(), reason.text() + "; check the credentials") : reason);
         } else {
             if (state == ClientConnectionState.GREETING) {
                 moveTo(ClientConnectionState.DIALING);
@@ -312,7 +312,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         }
     }
 
-    private void onLost(ClientFailure reason) {
+    private void onLost(ClientErrorCodeAndText reason) {
         if (FATAL_CODES.contains(reason.code())) {
             fail(reason);
         } else {
@@ -323,7 +323,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         }
     }
 
-    private void onLostAgain(boolean wasWelcomed, ClientFailure reason) {
+    private void onLostAgain(boolean wasWelcomed, ClientErrorCodeAndText reason) {
         if (FATAL_CODES.contains(reason.code())) {
             fail(reason);
         } else if (wasWelcomed) {
@@ -334,7 +334,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         }
     }
 
-    private void onRoundFailed(ClientFailure reason) {
+    private void onRoundFailed(ClientErrorCodeAndText reason) {
         dropUnwelcomed();
         if (state == ClientConnectionState.LOST) {
             resumption.onRoundFailed(reason.text());
@@ -351,7 +351,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             String advice = needsAdvice ? "; is it running? If so, " + ClientFrameReader.PORT_ADVICE : "";
             fail(
                     waiting,
-                    new ClientFailure(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
+                    new ClientErrorCodeAndText(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
         }
     }
 
@@ -371,12 +371,12 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     }
 
     private void onResumeTimeout(String reason) {
-        fail(new ClientFailure(
+        fail(new ClientErrorCodeAndText(
                 ErrorCode.CONNECT_FAILED,
                 "connection could not be resumed in time: lostForMs=" + resumption.lostForMs() + " tried=" + reason));
     }
 
-    private void fail(ClientFailure reason) {
+    private void fail(ClientErrorCodeAndText reason) {
         failure = reason;
         moveTo(ClientConnectionState.FAILED);
         LOG.warn(
@@ -389,8 +389,8 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         onFailure.accept(reason);
     }
 
-    private static void fail(CompletableFuture<Void> outcome, ClientFailure reason) {
-        outcome.completeExceptionally(JmsErrors.of(reason.code(), reason.text()));
+    private static void fail(CompletableFuture<Void> outcome, ClientErrorCodeAndText reason) {
+        outcome.completeExceptionally(JmsExceptionFactory.of(reason.code(), reason.text()));
     }
 
     /**
@@ -402,7 +402,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         moveTo(ClientConnectionState.CLOSED);
         closed.thenRun(whenClosed);
         resumption.stop();
-        ClientFailure reason = new ClientFailure(ErrorCode.CLOSED, "connection is closed");
+        ClientErrorCodeAndText reason = new ClientErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
         routes.sessions().forEach(session -> session.fail(reason));
         fail(waiting, reason);
         if (reader == null) {
@@ -427,7 +427,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             ClientFrameReader ended = reader;
             reader = null;
             if (ended.isWelcomed()) {
-                ended.writeNow(ConnectionControlFrames.disconnect(null, ""));
+                ended.writeNow(ConnectionFrameEncoder.disconnect(null, ""));
             }
             ended.close();
         }

@@ -1,10 +1,10 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.transport.FrameBuffer;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.wire.AuthenticatedDecoder;
@@ -26,11 +26,11 @@ final class ClientFrameReader implements FrameListener {
         void onWelcome(ClientFrameReader reader, WelcomeDecoder welcome);
 
         /** Called once, after all other events. */
-        void onEnded(ClientFrameReader reader, ClientFailure reason);
+        void onEnded(ClientFrameReader reader, ClientErrorCodeAndText reason);
     }
 
     /** The reason reported for a closed link if neither side gave one. */
-    static final ClientFailure LOST = new ClientFailure(ErrorCode.CONNECT_FAILED, "connection closed by the network");
+    static final ClientErrorCodeAndText LOST = new ClientErrorCodeAndText(ErrorCode.CONNECT_FAILED, "connection closed by the network");
 
     /** The remedy for a wrong address. */
     static final String PORT_ADVICE =
@@ -51,7 +51,7 @@ final class ClientFrameReader implements FrameListener {
     /** Whether a message was damaged. Later frames are dropped, since they would overtake its resend. */
     private boolean isDamaged;
 
-    private ClientFailure reason = LOST;
+    private ClientErrorCodeAndText reason = LOST;
 
     ClientFrameReader(FrameLink link, Owner owner, InboundFrameRouter router) {
         this.link = link;
@@ -75,7 +75,7 @@ final class ClientFrameReader implements FrameListener {
 
     /** Writes a frame directly, bypassing the connection's writer, which is attached only after the handshake. */
     void writeNow(OutgoingFrame frame) {
-        FrameBuffer frames = new FrameBuffer();
+        OutgoingFrameBuffer frames = new OutgoingFrameBuffer();
         MutableDirectBuffer buffer = frames.begin(frame.maxLength());
         frames.end(frame.encoding().encode(buffer, frames.offset(), new MessageHeaderEncoder()));
         frames.writeTo(link);
@@ -87,9 +87,9 @@ final class ClientFrameReader implements FrameListener {
     }
 
     /** Sends the reason to the broker and closes the link. */
-    void end(ClientFailure failure) {
+    void end(ClientErrorCodeAndText failure) {
         reason = failure;
-        writeNow(ConnectionControlFrames.disconnect(failure.code(), failure.text()));
+        writeNow(ConnectionFrameEncoder.disconnect(failure.code(), failure.text()));
         close();
     }
 
@@ -108,7 +108,7 @@ final class ClientFrameReader implements FrameListener {
             }
         } catch (DamagedMessageException e) {
             isDamaged = true;
-            end(new ClientFailure(ErrorCode.DAMAGED_IN_TRANSIT, e.getMessage()));
+            end(new ClientErrorCodeAndText(ErrorCode.DAMAGED_IN_TRANSIT, e.getMessage()));
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             onMalformed(
                     ErrorCode.MALFORMED_FRAME,
@@ -167,7 +167,7 @@ final class ClientFrameReader implements FrameListener {
     private void onDisconnect(DisconnectDecoder disconnect) {
         int code = disconnect.code();
         ErrorCode known = code == 0 ? ErrorCode.BROKER_CLOSING : ErrorCode.of(code);
-        reason = new ClientFailure(known, "broker closed the connection: reason=" + disconnect.reason());
+        reason = new ClientErrorCodeAndText(known, "broker closed the connection: reason=" + disconnect.reason());
         close();
     }
 
@@ -175,9 +175,9 @@ final class ClientFrameReader implements FrameListener {
     public void onMalformed(ErrorCode code, String text) {
         String detail = text + " broker=" + link.remoteAddress();
         if (code == ErrorCode.MALFORMED_FRAME && !hasReceivedEponaFrame) {
-            end(new ClientFailure(ErrorCode.NOT_EPONA, "peer is not an Epona broker; " + PORT_ADVICE + ": " + detail));
+            end(new ClientErrorCodeAndText(ErrorCode.NOT_EPONA, "peer is not an Epona broker; " + PORT_ADVICE + ": " + detail));
         } else {
-            end(new ClientFailure(code, detail));
+            end(new ClientErrorCodeAndText(code, detail));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FrameLink;
@@ -67,12 +67,12 @@ final class ClientHeartbeats {
         if (silentNs > SILENCE_LIMIT * intervalNs) {
             stop();
             long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNs);
-            reader.end(new ClientFailure(
+            reader.end(new ClientErrorCodeAndText(
                     ErrorCode.PEER_SILENT,
                     "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
             reader.link().drop();
         } else if (nowNs - writer.lastFlushNs() >= intervalNs / 2) {
-            writer.write(ConnectionControlFrames.heartbeat());
+            writer.write(ConnectionFrameEncoder.heartbeat());
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.scram.ScramClient;
@@ -24,7 +24,7 @@ final class ClientScramHandshake {
     }
 
     OutgoingFrame begin() {
-        return ConnectionControlFrames.authenticate(client.first());
+        return ConnectionFrameEncoder.authenticate(client.first());
     }
 
     /**
@@ -39,7 +39,7 @@ final class ClientScramHandshake {
 
     private void answer(ClientFrameReader reader, String challenge) {
         try {
-            OutgoingFrame proof = ConnectionControlFrames.proof(client.proof(challenge, credentials::keys));
+            OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, credentials::keys));
             Transports.execute(loop, () -> reader.writeNow(proof));
         } catch (ScramException e) {
             Transports.execute(loop, () -> reader.end(refusal(e)));
@@ -55,8 +55,8 @@ final class ClientScramHandshake {
         }
     }
 
-    private ClientFailure refusal(ScramException e) {
-        return new ClientFailure(
+    private ClientErrorCodeAndText refusal(ScramException e) {
+        return new ClientErrorCodeAndText(
                 ErrorCode.AUTHENTICATION_FAILED,
                 "broker failed authentication: user=" + credentials.user() + " reason=" + e.getMessage());
     }

@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.BrowseRequestSender;
 import io.epona.jms.receive.ClientConsumer;
@@ -10,16 +10,16 @@ import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.receive.SessionConsumerSet;
-import io.epona.jms.receive.SessionReceiver;
-import io.epona.jms.receive.SessionRequestFrames;
+import io.epona.jms.receive.ClientSessionReceiver;
+import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.LocalTransactionState;
-import io.epona.jms.send.SendWindow;
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.ErrorCode;
@@ -31,22 +31,22 @@ import java.util.function.IntFunction;
  * survives reconnects. Any thread; blocking methods are marked, and wait through an outage.
  */
 public final class ClientSession implements SessionXaBranches.Owner {
-    private static final ClientFailure CLOSED = new ClientFailure(ErrorCode.CLOSED, "session is closed");
+    private static final ClientErrorCodeAndText CLOSED = new ClientErrorCodeAndText(ErrorCode.CLOSED, "session is closed");
 
     private final XaSessionTransport link;
     private final long producerId;
-    private final SessionMonitor monitor;
-    private final SessionContext context;
-    private final PendingRequests requests;
+    private final ClientSessionLock monitor;
+    private final ClientSessionContext context;
+    private final RequestsAwaitingResponse requests;
     private final AcknowledgementBatcher acknowledgements;
     private final LocalTransactionState transaction;
     private final ConsumerFlowControl flow;
-    private final SessionReceiver receiving;
-    private final TransactionControl transactions;
-    private final SessionSender sender;
+    private final ClientSessionReceiver receiving;
+    private final SessionTransactionControl transactions;
+    private final ClientSessionSender sender;
     private final SessionXaBranches branches;
-    private final PendingRequests.Request openRequest;
-    private final SessionEventHandler events;
+    private final RequestsAwaitingResponse.Request openRequest;
+    private final ClientSessionEventHandler events;
     private final BrowseRequestSender browsing;
     private final AdminRequestSender administration;
     private final ServerSessionLoader loader;
@@ -55,41 +55,41 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     private boolean isEnded;
 
-    ClientSession(XaSessionTransport link, SessionContext context, long producerId, boolean isTransacted) {
+    ClientSession(XaSessionTransport link, ClientSessionContext context, long producerId, boolean isTransacted) {
         this.link = link;
         this.producerId = producerId;
         this.context = context;
         int number = context.number();
         monitor = context.monitor();
-        SendWindow sends = new SendWindow(context);
-        requests = new PendingRequests(context, () -> link.addRequest(number));
+        SendFlowControlWindow sends = new SendFlowControlWindow(context);
+        requests = new RequestsAwaitingResponse(context, () -> link.addRequest(number));
         SessionConsumerSet consumers = new SessionConsumerSet(context.writer());
         acknowledgements = new AcknowledgementBatcher(context, consumers);
         transaction = new LocalTransactionState(sends, consumers);
         flow = new ConsumerFlowControl(context.writer(), consumers.fence());
         ConsumerOpener consumerOpening = new ConsumerOpener(context, consumers, flow, requests, link::report);
         branches = new SessionXaBranches(context, this, link, sends, consumers, acknowledgements, requests);
-        SessionOpener opening = new SessionOpener(
+        ClientSessionOpener opening = new ClientSessionOpener(
                 context, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
-        receiving = new SessionReceiver(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
-        transactions = new TransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
-        sender = new SessionSender(context, this, link, sends, branches, transactions);
+        receiving = new ClientSessionReceiver(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
+        transactions = new SessionTransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
+        sender = new ClientSessionSender(context, this, link, sends, branches, transactions);
         browsing = new BrowseRequestSender(context, requests);
         administration = new AdminRequestSender(context, requests, link);
         loader = new ServerSessionLoader(context, link, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
-        events = new SessionEventHandler(context, openRequest.number(), producerId, sends, requests, opening);
+        events = new ClientSessionEventHandler(context, openRequest.number(), producerId, sends, requests, opening);
     }
 
-    public SessionMonitor monitor() {
+    public ClientSessionLock monitor() {
         return monitor;
     }
 
-    public SessionSender sender() {
+    public ClientSessionSender sender() {
         return sender;
     }
 
-    public TransactionControl transactions() {
+    public SessionTransactionControl transactions() {
         return transactions;
     }
 
@@ -97,12 +97,12 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return receiving.lifecycle();
     }
 
-    public SessionReceiver receiving() {
+    public ClientSessionReceiver receiving() {
         return receiving;
     }
 
     /**
-     * Peeks at the delivery that {@link SessionReceiver#next} would return, without consuming it; null if there is none. Lock
+     * Peeks at the delivery that {@link ClientSessionReceiver#next} would return, without consuming it; null if there is none. Lock
      * held.
      *
      * @throws JMSException if the connection has failed permanently
@@ -140,7 +140,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return context.number();
     }
 
-    SessionEventHandler events() {
+    ClientSessionEventHandler events() {
         return events;
     }
 
@@ -211,26 +211,26 @@ public final class ClientSession implements SessionXaBranches.Owner {
             monitor.unlock();
         }
         if (!isConfirmed) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.OUTCOME_UNKNOWN,
                     "closed before all acknowledgements were confirmed: messages may be redelivered");
         }
     }
 
     private void endAtBroker(CloseDeadline limit, boolean isConnectionClosing) {
-        PendingRequests.Request last = null;
+        RequestsAwaitingResponse.Request last = null;
         if (!transaction.isEmpty() && (context.phase().isLinked() || !isConnectionClosing)) {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
             last = requests.begin(
-                    number -> SessionRequestFrames.closeSession(number, context.number()),
+                    number -> SessionRequestEncoder.closeSession(number, context.number()),
                     () -> link.remove(context.number()));
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
             // While disconnected there is no need to wait: the response would change nothing.
-            PendingRequests.Request awaited = last;
+            RequestsAwaitingResponse.Request awaited = last;
             monitor.awaitAnswer(() -> awaited.isComplete() || !context.phase().isOnLink(), limit, "sessionClose");
         }
         if (isConnectionClosing || monitor.hasFailed()) {
@@ -239,7 +239,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     /** Sends a request that concerns the connection, not this session. Blocks until the response arrives. */
-    PendingRequests.Request request(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
+    RequestsAwaitingResponse.Request request(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
         monitor.lock();
         try {
             return requests.call(frame, what);
@@ -249,7 +249,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     /** Called when the connection has failed permanently or is closed. Event loop. */
-    void fail(ClientFailure reason) {
+    void fail(ClientErrorCodeAndText reason) {
         monitor.lock();
         try {
             branches.abandon();
@@ -263,7 +263,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     public void checkNotEnded() throws JMSException {
         assert monitor.isHeld();
         if (isEnded) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "session is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "session is closed");
         }
     }
 
@@ -305,10 +305,10 @@ public final class ClientSession implements SessionXaBranches.Owner {
     public void unsubscribe(String subscription) throws JMSException {
         monitor.lock();
         try {
-            PendingRequests.Request request = requests.call(
-                    number -> SessionRequestFrames.unsubscribe(number, subscription),
+            RequestsAwaitingResponse.Request request = requests.call(
+                    number -> SessionRequestEncoder.unsubscribe(number, subscription),
                     "unsubscribe subscription=" + subscription);
-            ClientFailure refusal = request.rejection();
+            ClientErrorCodeAndText refusal = request.rejection();
             boolean wasDoneBefore =
                     request.isRepeated() && refusal != null && refusal.code() == ErrorCode.NO_SUCH_SUBSCRIPTION;
             if (!wasDoneBefore) {

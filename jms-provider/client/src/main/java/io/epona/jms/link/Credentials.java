@@ -1,6 +1,6 @@
 package io.epona.jms.link;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.scram.ScramKeys;
@@ -39,7 +39,7 @@ public final class Credentials {
         }
         int length = user.getBytes(StandardCharsets.UTF_8).length;
         if (length > Protocol.MAX_USER_LENGTH) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.AUTHENTICATION_FAILED,
                     "user name too long: length=" + length + " limit=" + Protocol.MAX_USER_LENGTH);
         }

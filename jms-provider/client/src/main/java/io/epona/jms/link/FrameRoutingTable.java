@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Maps the session, consumer and request numbers of incoming frames to their objects. Thread-safe. */
 final class FrameRoutingTable {
     private final Map<Integer, ClientSession> sessions = new ConcurrentHashMap<>();
-    private final PagedIdTable<ClientConsumer> consumers = new PagedIdTable<>();
+    private final PagedIdToObjectMap<ClientConsumer> consumers = new PagedIdToObjectMap<>();
     /** Session numbers by request number. */
     private final Map<Integer, Integer> requests = new ConcurrentHashMap<>();
 

@@ -3,7 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.InboundDeliveryBatch;
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.xa.XaBranchListDecoder;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
@@ -132,7 +132,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.session(frame.session());
         if (session != null) {
             long sequence = frame.sequence();
-            session.events().onSendRejected(sequence, new ClientFailure(ErrorCode.of(frame.code()), frame.text()));
+            session.events().onSendRejected(sequence, new ClientErrorCodeAndText(ErrorCode.of(frame.code()), frame.text()));
         }
     }
 
@@ -261,7 +261,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            ClientFailure refusal = code == 0 ? null : new ClientFailure(ErrorCode.of(code), frame.text());
+            ClientErrorCodeAndText refusal = code == 0 ? null : new ClientErrorCodeAndText(ErrorCode.of(code), frame.text());
             session.events().onResponse((int) frame.request(), refusal);
             afterAnswer.run();
         }

@@ -1,19 +1,19 @@
 package io.epona.jms.link;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.CloseDeadline;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionLinkPhase;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.SessionOpeningPhase;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ClientEventLoop;
-import io.epona.protocol.transport.IsolatedThreads;
+import io.epona.protocol.transport.SharedDaemonThreadFactory;
 import io.epona.protocol.transport.Transports;
 import jakarta.jms.JMSException;
 import java.security.SecureRandom;
@@ -33,7 +33,7 @@ import javax.transaction.xa.XAException;
 public final class ResumableConnection implements XaSessionTransport {
     private static final long WATCH_INTERVAL_MS = 1_000;
 
-    private final ClientRuntime runtime;
+    private final SharedClientResources runtime;
     private final EponaUri uri;
     private final ClientEventLoop loop;
     private final ClientFrameWriter writer;
@@ -50,9 +50,9 @@ public final class ResumableConnection implements XaSessionTransport {
     private boolean isHandshakeDone;
 
     private ResumableConnection(
-            ConnectTarget target,
-            ClientRuntime runtime,
-            SharedEventLoop.Lease lease,
+            BrokerUriAndCredentials target,
+            SharedClientResources runtime,
+            SharedClientEventLoop.Lease lease,
             Consumer<JMSException> onFailure) {
         this.runtime = runtime;
         this.uri = target.uri();
@@ -70,14 +70,14 @@ public final class ResumableConnection implements XaSessionTransport {
      * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
-    public static ResumableConnection connect(ConnectTarget target, Consumer<JMSException> onFailure)
+    public static ResumableConnection connect(BrokerUriAndCredentials target, Consumer<JMSException> onFailure)
             throws JMSException {
-        return connect(target, ClientRuntime.SHARED, onFailure);
+        return connect(target, SharedClientResources.SHARED, onFailure);
     }
 
     /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
     public static ResumableConnection connect(
-            ConnectTarget target, ClientRuntime runtime, Consumer<JMSException> onFailure) throws JMSException {
+            BrokerUriAndCredentials target, SharedClientResources runtime, Consumer<JMSException> onFailure) throws JMSException {
         ResumableConnection link =
                 new ResumableConnection(target, runtime, runtime.loop().acquire(), onFailure);
         boolean isConnected = false;
@@ -117,7 +117,7 @@ public final class ResumableConnection implements XaSessionTransport {
             outcome.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted: " + what, e);
+            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted: " + what, e);
         } catch (ExecutionException e) {
             throw (JMSException) e.getCause();
         }
@@ -128,7 +128,7 @@ public final class ResumableConnection implements XaSessionTransport {
      */
     private void execute(Runnable task) throws JMSException {
         if (!Transports.execute(loop, task)) {
-            throw JmsErrors.of(ErrorCode.CLOSED, "connection is closed");
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection is closed");
         }
     }
 
@@ -137,7 +137,7 @@ public final class ResumableConnection implements XaSessionTransport {
         int number = routes.nextSession();
         ClientSession session = new ClientSession(
                 this,
-                new SessionContext(number, uri, writer, new SessionMonitor(loop), new SessionLinkPhase(number)),
+                new ClientSessionContext(number, uri, writer, new ClientSessionLock(loop), new SessionOpeningPhase(number)),
                 newProducerId(),
                 isTransacted);
         try {
@@ -207,7 +207,7 @@ public final class ResumableConnection implements XaSessionTransport {
             loop.execute(() -> lifecycle.close(() -> said.complete(null)));
             if (loop.inEventLoop()) {
                 // The event loop cannot wait for its own termination.
-                said.thenRun(() -> IsolatedThreads.newThread(runtime.loop()::release, "epona-client-end")
+                said.thenRun(() -> SharedDaemonThreadFactory.newThread(runtime.loop()::release, "epona-client-end")
                         .start());
             } else {
                 said.join();
@@ -284,14 +284,14 @@ public final class ResumableConnection implements XaSessionTransport {
     public long queryBranchTimeoutMs() throws JMSException, XAException {
         ClientSession session = openSession(false);
         try {
-            return new XaTimeoutProbe(session).ask();
+            return new XaDefaultTimeoutQuery(session).ask();
         } finally {
             session.close(closeDeadline(), false);
         }
     }
 
     @Override
-    public void report(ClientFailure failure) {
+    public void report(ClientErrorCodeAndText failure) {
         onFailure.accept(failure.toException());
     }
 

@@ -1,9 +1,9 @@
 package io.epona.jms.link;
 
-import io.epona.jms.receive.SessionRequestFrames;
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.receive.SessionRequestEncoder;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
@@ -54,7 +54,7 @@ public final class TemporaryDestinationRegistry {
         try {
             session()
                     .request(
-                            request -> SessionRequestFrames.createTemporary(request, name.kind(), name.text()),
+                            request -> SessionRequestEncoder.createTemporary(request, name.kind(), name.text()),
                             "create temporary destination=" + name.text())
                     .throwIfRejected();
             isCreated = true;
@@ -72,11 +72,11 @@ public final class TemporaryDestinationRegistry {
         if (!names.contains(name)) {
             return;
         }
-        PendingRequests.Request request = session()
+        RequestsAwaitingResponse.Request request = session()
                 .request(
-                        number -> SessionRequestFrames.deleteTemporary(number, kind, text),
+                        number -> SessionRequestEncoder.deleteTemporary(number, kind, text),
                         "delete temporary destination=" + text);
-        ClientFailure refusal = request.rejection();
+        ClientErrorCodeAndText refusal = request.rejection();
         boolean wasDoneBefore =
                 request.isRepeated() && refusal != null && refusal.code() == ErrorCode.INVALID_DESTINATION;
         if (!wasDoneBefore) {
@@ -105,7 +105,7 @@ public final class TemporaryDestinationRegistry {
     /** Recreates all destinations after a reconnect, before any frame that uses them. Event loop. */
     void reopen(ClientFrameWriter writer) {
         for (Name name : names) {
-            writer.write(SessionRequestFrames.createTemporary(NO_REQUEST, name.kind(), name.text()));
+            writer.write(SessionRequestEncoder.createTemporary(NO_REQUEST, name.kind(), name.text()));
         }
     }
 }

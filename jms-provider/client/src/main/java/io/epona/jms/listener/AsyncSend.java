@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.link.SessionSender;
+import io.epona.jms.link.ClientSessionSender;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -12,7 +12,7 @@ import jakarta.jms.MessageProducer;
  * @param sequence 0 if the send needs no confirmation
  */
 public record AsyncSend(
-        long sequence, Message message, CompletionListener listener, SessionSender sender, MessageProducer producer) {
+        long sequence, Message message, CompletionListener listener, ClientSessionSender sender, MessageProducer producer) {
     /** Lock held. */
     boolean isReady() {
         return sequence == 0 || sender.isSettled(sequence);
@@ -36,7 +36,7 @@ public record AsyncSend(
             }
 
             @Override
-            public boolean isFor(ListeningConsumer source) {
+            public boolean isFor(ConsumerWithListener source) {
                 return false;
             }
         };

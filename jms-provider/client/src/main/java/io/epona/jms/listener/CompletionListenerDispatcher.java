@@ -1,8 +1,8 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.CloseDeadline;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
 import jakarta.jms.JMSException;
@@ -14,7 +14,7 @@ import jakarta.jms.MessageProducer;
  * the session's monitor.
  */
 public final class CompletionListenerDispatcher {
-    private final SessionMonitor monitor;
+    private final ClientSessionLock monitor;
     private final SerialListenerInvoker caller;
     private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
     private long addedCount;
@@ -23,7 +23,7 @@ public final class CompletionListenerDispatcher {
     /** The producer of the running listener's send; used only by that listener's thread. */
     private MessageProducer currentProducer;
 
-    public CompletionListenerDispatcher(SessionMonitor monitor, ListenerThreadPool threads) {
+    public CompletionListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads) {
         this.monitor = monitor;
         caller = new SerialListenerInvoker(monitor, threads, this::next);
     }
@@ -67,9 +67,9 @@ public final class CompletionListenerDispatcher {
         String text = "outcome of the send is unknown: ";
         try {
             monitor.checkAlive();
-            return JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, text + "closed before it was confirmed");
+            return JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, text + "closed before it was confirmed");
         } catch (JMSException e) {
-            return JmsErrors.of(ErrorCode.OUTCOME_UNKNOWN, text + e.getMessage(), e);
+            return JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, text + e.getMessage(), e);
         }
     }
 
@@ -96,7 +96,7 @@ public final class CompletionListenerDispatcher {
     /** @throws jakarta.jms.IllegalStateException if called from a completion listener, which would wait for itself */
     public void checkNotInListener(String method) throws JMSException {
         if (isListenerThread()) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "not allowed in a completion listener: method=" + method);
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "not allowed in a completion listener: method=" + method);
         }
     }
 
@@ -114,7 +114,7 @@ public final class CompletionListenerDispatcher {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while waiting for completion listeners", e);
+            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while waiting for completion listeners", e);
         } finally {
             monitor.unlock();
         }

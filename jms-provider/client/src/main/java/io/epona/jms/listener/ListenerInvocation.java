@@ -9,5 +9,5 @@ public interface ListenerInvocation {
     default void finish() {}
 
     /** Whether it invokes this consumer's listener. */
-    boolean isFor(ListeningConsumer source);
+    boolean isFor(ConsumerWithListener source);
 }

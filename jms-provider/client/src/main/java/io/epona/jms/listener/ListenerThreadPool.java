@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.protocol.transport.IsolatedThreads;
+import io.epona.protocol.transport.SharedDaemonThreadFactory;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class ListenerThreadPool {
 
     /** Creates a pool whose threads inherit nothing from application threads. */
     public ListenerThreadPool() {
-        this(task -> IsolatedThreads.newThread(task, ""));
+        this(task -> SharedDaemonThreadFactory.newThread(task, ""));
     }
 
     /** @param factory creates unstarted threads */
@@ -85,7 +85,7 @@ public final class ListenerThreadPool {
 
     /** A connection has been closed. The last one blocks until the threads are gone, for two seconds at most. */
     public void leave() {
-        IsolatedThreads.join(retire(), END_LIMIT_MS);
+        SharedDaemonThreadFactory.join(retire(), END_LIMIT_MS);
     }
 
     /** Retires the current generation, and returns the threads to join if this was the last connection. */

@@ -1,7 +1,7 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
 import jakarta.jms.JMSException;
@@ -13,12 +13,12 @@ import java.util.Set;
  * session's own listener, on an application server's thread. Guarded by the session's monitor.
  */
 public final class MessageListenerDispatcher {
-    private final SessionMonitor monitor;
+    private final ClientSessionLock monitor;
     private final SerialListenerInvoker caller;
     /** The consumers with a listener. */
-    private final Set<ListeningConsumer> listening = new HashSet<>();
+    private final Set<ConsumerWithListener> listening = new HashSet<>();
     /** The consumers that may have a message, in turn order; usually few even among thousands. */
-    private final ChunkedQueue<ListeningConsumer> ready = new ChunkedQueue<>();
+    private final ChunkedQueue<ConsumerWithListener> ready = new ChunkedQueue<>();
 
     /** The application server's thread that is running the session's listener; usually null. */
     private Thread serverThread;
@@ -27,13 +27,13 @@ public final class MessageListenerDispatcher {
     /** Whether the session is being closed. */
     private boolean isEnding;
 
-    public MessageListenerDispatcher(SessionMonitor monitor, ListenerThreadPool threads) {
+    public MessageListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads) {
         this.monitor = monitor;
         caller = new SerialListenerInvoker(monitor, threads, this::next);
     }
 
     /** Registers a consumer that now has a listener. Lock held. */
-    public void add(ListeningConsumer consumer) {
+    public void add(ConsumerWithListener consumer) {
         assert monitor.isHeld();
         if (!isEnding) {
             listening.add(consumer);
@@ -44,7 +44,7 @@ public final class MessageListenerDispatcher {
     }
 
     /** Queues a consumer that may have a message; the caller signals afterwards. Lock held. */
-    public void enqueue(ListeningConsumer consumer) {
+    public void enqueue(ConsumerWithListener consumer) {
         assert monitor.isHeld();
         if (consumer.isListening() && !consumer.isQueued()) {
             consumer.setQueued(true);
@@ -53,7 +53,7 @@ public final class MessageListenerDispatcher {
     }
 
     /** Lock held. */
-    public void remove(ListeningConsumer consumer) {
+    public void remove(ConsumerWithListener consumer) {
         assert monitor.isHeld();
         listening.remove(consumer);
         consumer.setListening(false);
@@ -78,7 +78,7 @@ public final class MessageListenerDispatcher {
 
     private ListenerInvocation next() {
         while (mayCall() && !ready.isEmpty()) {
-            ListeningConsumer consumer = ready.poll();
+            ConsumerWithListener consumer = ready.poll();
             consumer.setQueued(false);
             ListenerInvocation work = consumer.nextForListener();
             if (work != null) {
@@ -133,7 +133,7 @@ public final class MessageListenerDispatcher {
     }
 
     /** The thread of this consumer's running listener, or of any if the consumer is null; else null. Takes the lock. */
-    public Thread current(ListeningConsumer consumer) {
+    public Thread current(ConsumerWithListener consumer) {
         monitor.lock();
         try {
             boolean isMeant = consumer == null
@@ -147,7 +147,7 @@ public final class MessageListenerDispatcher {
     /** @throws jakarta.jms.IllegalStateException if called from a message listener, which would wait for itself */
     public void checkNotInListener(String method) throws JMSException {
         if (isCurrent()) {
-            throw JmsErrors.of(ErrorCode.ILLEGAL_STATE, "not allowed in a message listener: method=" + method);
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "not allowed in a message listener: method=" + method);
         }
     }
 
@@ -160,7 +160,7 @@ public final class MessageListenerDispatcher {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JmsErrors.of(ErrorCode.INTERRUPTED, "interrupted while waiting for message listeners", e);
+            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while waiting for message listeners", e);
         } finally {
             monitor.unlock();
         }
@@ -172,7 +172,7 @@ public final class MessageListenerDispatcher {
      * @param consumer whose listener to wait for, null for any
      * @return false on a timeout
      */
-    public boolean poll(ListeningConsumer consumer, long timeoutMs) {
+    public boolean poll(ConsumerWithListener consumer, long timeoutMs) {
         monitor.lock();
         try {
             return monitor.pollArrival(() -> isCurrent() || current(consumer) == null, timeoutMs);

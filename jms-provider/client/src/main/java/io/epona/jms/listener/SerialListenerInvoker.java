@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.ClientSessionLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class SerialListenerInvoker {
     private static final Logger LOG = LoggerFactory.getLogger(SerialListenerInvoker.class);
 
-    private final SessionMonitor monitor;
+    private final ClientSessionLock monitor;
     private final ListenerThreadPool threads;
     private final Supplier<ListenerInvocation> next;
     private final Runnable turn = this::run;
@@ -35,7 +35,7 @@ final class SerialListenerInvoker {
     }
 
     /** @param next supplies the next invocation, with the lock held; null if there is none now */
-    SerialListenerInvoker(SessionMonitor monitor, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
+    SerialListenerInvoker(ClientSessionLock monitor, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
         this.monitor = monitor;
         this.threads = threads;
         this.next = next;

@@ -85,11 +85,11 @@ public final class DeserializationFilter {
             "java.util.TreeSet",
             "java.util.UUID",
             "java.util.Vector");
-    private static final DeserializationFilter STANDARD = new DeserializationFilter(ClassPatterns.of(STANDARD_CLASSES));
+    private static final DeserializationFilter STANDARD = new DeserializationFilter(ClassNamePatterns.of(STANDARD_CLASSES));
 
-    private final ClassPatterns patterns;
+    private final ClassNamePatterns patterns;
 
-    private DeserializationFilter(ClassPatterns patterns) {
+    private DeserializationFilter(ClassNamePatterns patterns) {
         this.patterns = patterns;
     }
 

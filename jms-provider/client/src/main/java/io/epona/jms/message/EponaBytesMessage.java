@@ -99,9 +99,9 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
             position += encodedLength;
             return text;
         } catch (EOFException e) {
-            throw MessageErrors.endOfBody(position, length);
+            throw MessageExceptionFactory.endOfBody(position, length);
         } catch (IOException e) {
-            throw MessageErrors.invalid("body has no valid UTF string at this position: position=" + position, e);
+            throw MessageExceptionFactory.invalid("body has no valid UTF string at this position: position=" + position, e);
         }
     }
 
@@ -140,13 +140,13 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
 
     private void requireReadable() throws JMSException {
         if (!isReadable) {
-            throw MessageErrors.notReadable();
+            throw MessageExceptionFactory.notReadable();
         }
     }
 
     private void requireRemaining(int count) throws JMSException {
         if (count > length - position) {
-            throw MessageErrors.endOfBody(position, length);
+            throw MessageExceptionFactory.endOfBody(position, length);
         }
     }
 
@@ -201,7 +201,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         try {
             new DataOutputStream(bytes).writeUTF(value);
         } catch (IOException e) {
-            throw MessageErrors.invalid("text is too long for writeUTF: length=" + value.length(), e);
+            throw MessageExceptionFactory.invalid("text is too long for writeUTF: length=" + value.length(), e);
         }
         writeBytes(bytes.toByteArray());
     }
@@ -232,14 +232,14 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
             case DOUBLE -> writeDouble((Double) value);
             case TEXT -> writeUTF((String) value);
             case BYTES -> writeBytes((byte[]) value);
-            default -> ValueConversion.requireValue(value);
+            default -> JmsTypeConversion.requireValue(value);
         }
     }
 
     /** Extends the body, and returns the offset of the new bytes. */
     private int extend(int count) throws JMSException {
         if (isReadable) {
-            throw MessageErrors.notWriteable("body");
+            throw MessageExceptionFactory.notWriteable("body");
         }
         if (content == null) {
             content = NioBuffer.growable(INITIAL_CAPACITY);

@@ -19,58 +19,58 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     @Override
     public boolean getBoolean(String name) throws JMSException {
-        return ValueConversion.toBoolean(decoded().get(name));
+        return JmsTypeConversion.toBoolean(decoded().get(name));
     }
 
     @Override
     public byte getByte(String name) throws JMSException {
-        return ValueConversion.toByte(decoded().get(name));
+        return JmsTypeConversion.toByte(decoded().get(name));
     }
 
     @Override
     public short getShort(String name) throws JMSException {
-        return ValueConversion.toShort(decoded().get(name));
+        return JmsTypeConversion.toShort(decoded().get(name));
     }
 
     @Override
     public char getChar(String name) throws JMSException {
-        return ValueConversion.toChar(decoded().get(name));
+        return JmsTypeConversion.toChar(decoded().get(name));
     }
 
     @Override
     public int getInt(String name) throws JMSException {
-        return ValueConversion.toInt(decoded().get(name));
+        return JmsTypeConversion.toInt(decoded().get(name));
     }
 
     @Override
     public long getLong(String name) throws JMSException {
-        return ValueConversion.toLong(decoded().get(name));
+        return JmsTypeConversion.toLong(decoded().get(name));
     }
 
     @Override
     public float getFloat(String name) throws JMSException {
-        return ValueConversion.toFloat(decoded().get(name));
+        return JmsTypeConversion.toFloat(decoded().get(name));
     }
 
     @Override
     public double getDouble(String name) throws JMSException {
-        return ValueConversion.toDouble(decoded().get(name));
+        return JmsTypeConversion.toDouble(decoded().get(name));
     }
 
     @Override
     public String getString(String name) throws JMSException {
-        return ValueConversion.toText(decoded().get(name));
+        return JmsTypeConversion.toText(decoded().get(name));
     }
 
     @Override
     public byte[] getBytes(String name) throws JMSException {
         return (byte[])
-                ValueConversion.defensiveCopy(ValueConversion.toBytes(decoded().get(name)));
+                JmsTypeConversion.defensiveCopy(JmsTypeConversion.toBytes(decoded().get(name)));
     }
 
     @Override
     public Object getObject(String name) throws JMSException {
-        return ValueConversion.defensiveCopy(decoded().get(name));
+        return JmsTypeConversion.defensiveCopy(decoded().get(name));
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     @Override
     public void setBytes(String name, byte[] value) throws JMSException {
-        put(name, ValueConversion.defensiveCopy(value));
+        put(name, JmsTypeConversion.defensiveCopy(value));
     }
 
     @Override
@@ -140,7 +140,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     @Override
     public void setObject(String name, Object value) throws JMSException {
-        put(name, ValueConversion.requireValue(value));
+        put(name, JmsTypeConversion.requireValue(value));
     }
 
     private void put(String name, Object value) throws JMSException {
@@ -153,7 +153,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     private Map<String, Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new TypedValuesReader(encoded).named();
+            values = new TypedValueGroupReader(encoded).named();
             encoded = null;
         }
         return values;
@@ -167,7 +167,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
             throw notAssignable(bodyType);
         }
         Map<String, Object> copy = new LinkedHashMap<>(values);
-        copy.replaceAll((name, value) -> ValueConversion.defensiveCopy(value));
+        copy.replaceAll((name, value) -> JmsTypeConversion.defensiveCopy(value));
         return bodyType.cast(copy);
     }
 

@@ -2,7 +2,7 @@ package io.epona.jms.message;
 
 import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
@@ -38,12 +38,12 @@ public sealed class EponaMessage implements Message
     private int priority = DEFAULT_PRIORITY;
     private int deliveryCount;
     private boolean isBodyReadOnly;
-    private Acknowledger acknowledger;
+    private MessageAcknowledgeCallback acknowledger;
 
     EponaMessage() {}
 
     /** Called by the delivering session to set the action of {@link #acknowledge}; null for none. */
-    public final void acknowledgeWith(Acknowledger newAcknowledger) {
+    public final void acknowledgeWith(MessageAcknowledgeCallback newAcknowledger) {
         acknowledger = newAcknowledger;
     }
 
@@ -100,12 +100,12 @@ public sealed class EponaMessage implements Message
     public final byte[] getJMSCorrelationIDAsBytes() {
         return correlationId instanceof String text
                 ? Utf8.encode(text)
-                : (byte[]) ValueConversion.defensiveCopy(correlationId);
+                : (byte[]) JmsTypeConversion.defensiveCopy(correlationId);
     }
 
     @Override
     public final void setJMSCorrelationIDAsBytes(byte[] newCorrelationId) {
-        correlationId = ValueConversion.defensiveCopy(newCorrelationId);
+        correlationId = JmsTypeConversion.defensiveCopy(newCorrelationId);
     }
 
     final boolean hasCorrelationId() {
@@ -126,7 +126,7 @@ public sealed class EponaMessage implements Message
     public final void setJMSReplyTo(Destination newReplyTo) throws JMSException {
         Destination resolved = ConfiguredDestination.resolve(newReplyTo);
         if (resolved != null && !(resolved instanceof EponaDestination)) {
-            throw JmsErrors.of(
+            throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION,
                     "reply-to is a destination of another provider: class="
                             + resolved.getClass().getName());
@@ -230,42 +230,42 @@ public sealed class EponaMessage implements Message
 
     @Override
     public final boolean getBooleanProperty(String name) throws JMSException {
-        return ValueConversion.toBoolean(properties.get(name));
+        return JmsTypeConversion.toBoolean(properties.get(name));
     }
 
     @Override
     public final byte getByteProperty(String name) throws JMSException {
-        return ValueConversion.toByte(properties.get(name));
+        return JmsTypeConversion.toByte(properties.get(name));
     }
 
     @Override
     public final short getShortProperty(String name) throws JMSException {
-        return ValueConversion.toShort(properties.get(name));
+        return JmsTypeConversion.toShort(properties.get(name));
     }
 
     @Override
     public final int getIntProperty(String name) throws JMSException {
-        return ValueConversion.toInt(properties.get(name));
+        return JmsTypeConversion.toInt(properties.get(name));
     }
 
     @Override
     public final long getLongProperty(String name) throws JMSException {
-        return ValueConversion.toLong(properties.get(name));
+        return JmsTypeConversion.toLong(properties.get(name));
     }
 
     @Override
     public final float getFloatProperty(String name) throws JMSException {
-        return ValueConversion.toFloat(properties.get(name));
+        return JmsTypeConversion.toFloat(properties.get(name));
     }
 
     @Override
     public final double getDoubleProperty(String name) throws JMSException {
-        return ValueConversion.toDouble(properties.get(name));
+        return JmsTypeConversion.toDouble(properties.get(name));
     }
 
     @Override
     public final String getStringProperty(String name) throws JMSException {
-        return ValueConversion.toText(properties.get(name));
+        return JmsTypeConversion.toText(properties.get(name));
     }
 
     @Override
@@ -345,12 +345,12 @@ public sealed class EponaMessage implements Message
     }
 
     static JMSException notAssignable(Class<?> bodyType) {
-        return MessageErrors.invalid("body is not of this type: type=" + bodyType.getName());
+        return MessageExceptionFactory.invalid("body is not of this type: type=" + bodyType.getName());
     }
 
     final void requireWriteableBody() throws JMSException {
         if (isBodyReadOnly) {
-            throw MessageErrors.notWriteable("body");
+            throw MessageExceptionFactory.notWriteable("body");
         }
     }
 

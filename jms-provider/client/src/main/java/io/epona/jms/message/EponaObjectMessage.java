@@ -44,7 +44,7 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
             out.writeObject(object);
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError | AssertionError e) {
             // A custom writeObject may throw anything, and deep nesting may overflow the stack.
-            throw MessageErrors.invalid(
+            throw MessageExceptionFactory.invalid(
                     "object cannot be serialised: class=" + object.getClass().getName() + " cause=" + e, e);
         }
         return ByteArraySlice.of(bytes.toByteArray());
@@ -66,9 +66,9 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
                 | LinkageError
                 | AssertionError e) {
             if (check != null && check.refusal() != null) {
-                throw MessageErrors.invalid(check.refusal(), e);
+                throw MessageExceptionFactory.invalid(check.refusal(), e);
             }
-            throw MessageErrors.invalid("object cannot be deserialised: cause=" + e, e);
+            throw MessageExceptionFactory.invalid("object cannot be deserialised: cause=" + e, e);
         }
     }
 

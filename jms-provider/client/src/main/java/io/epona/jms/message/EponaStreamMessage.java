@@ -29,77 +29,77 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public boolean readBoolean() throws JMSException {
-        boolean value = ValueConversion.toBoolean(next());
+        boolean value = JmsTypeConversion.toBoolean(next());
         position++;
         return value;
     }
 
     @Override
     public byte readByte() throws JMSException {
-        byte value = ValueConversion.toByte(next());
+        byte value = JmsTypeConversion.toByte(next());
         position++;
         return value;
     }
 
     @Override
     public short readShort() throws JMSException {
-        short value = ValueConversion.toShort(next());
+        short value = JmsTypeConversion.toShort(next());
         position++;
         return value;
     }
 
     @Override
     public char readChar() throws JMSException {
-        char value = ValueConversion.toChar(next());
+        char value = JmsTypeConversion.toChar(next());
         position++;
         return value;
     }
 
     @Override
     public int readInt() throws JMSException {
-        int value = ValueConversion.toInt(next());
+        int value = JmsTypeConversion.toInt(next());
         position++;
         return value;
     }
 
     @Override
     public long readLong() throws JMSException {
-        long value = ValueConversion.toLong(next());
+        long value = JmsTypeConversion.toLong(next());
         position++;
         return value;
     }
 
     @Override
     public float readFloat() throws JMSException {
-        float value = ValueConversion.toFloat(next());
+        float value = JmsTypeConversion.toFloat(next());
         position++;
         return value;
     }
 
     @Override
     public double readDouble() throws JMSException {
-        double value = ValueConversion.toDouble(next());
+        double value = JmsTypeConversion.toDouble(next());
         position++;
         return value;
     }
 
     @Override
     public String readString() throws JMSException {
-        String value = ValueConversion.toText(next());
+        String value = JmsTypeConversion.toText(next());
         position++;
         return value;
     }
 
     @Override
     public Object readObject() throws JMSException {
-        Object value = ValueConversion.defensiveCopy(next());
+        Object value = JmsTypeConversion.defensiveCopy(next());
         position++;
         return value;
     }
 
     @Override
     public int readBytes(byte[] target) throws JMSException {
-        byte[] source = ValueConversion.toBytes(pieceOffset == NO_PIECE ? next() : values.get(position));
+        byte[] source = JmsTypeConversion.toBytes(pieceOffset == NO_PIECE ? next() : values.get(position));
         if (source == null || pieceOffset == source.length) {
             endPieces();
             return -1;
@@ -122,22 +122,22 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     private Object next() throws JMSException {
         requireReadable();
         if (pieceOffset != NO_PIECE) {
-            throw MessageErrors.invalid("previous byte array has not been read to its end: offset=" + pieceOffset);
+            throw MessageExceptionFactory.invalid("previous byte array has not been read to its end: offset=" + pieceOffset);
         } else if (position >= decoded().size()) {
-            throw MessageErrors.endOfBody(position, values.size());
+            throw MessageExceptionFactory.endOfBody(position, values.size());
         }
         return values.get(position);
     }
 
     private void requireReadable() throws JMSException {
         if (!isReadable) {
-            throw MessageErrors.notReadable();
+            throw MessageExceptionFactory.notReadable();
         }
     }
 
     private List<Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new TypedValuesReader(encoded).unnamed();
+            values = new TypedValueGroupReader(encoded).unnamed();
             encoded = null;
         }
         return values;
@@ -190,7 +190,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public void writeBytes(byte[] value) throws JMSException {
-        write(ValueConversion.defensiveCopy(value));
+        write(JmsTypeConversion.defensiveCopy(value));
     }
 
     @Override
@@ -200,12 +200,12 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public void writeObject(Object value) throws JMSException {
-        write(ValueConversion.requireValue(value));
+        write(JmsTypeConversion.requireValue(value));
     }
 
     private void write(Object value) throws JMSException {
         if (isReadable) {
-            throw MessageErrors.notWriteable("body");
+            throw MessageExceptionFactory.notWriteable("body");
         }
         values.add(value);
     }

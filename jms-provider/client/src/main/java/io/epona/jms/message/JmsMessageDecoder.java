@@ -16,8 +16,8 @@ public final class JmsMessageDecoder {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final io.epona.protocol.wire.MessageDecoder codec = new io.epona.protocol.wire.MessageDecoder();
     private final MessageFieldReader fields = new MessageFieldReader();
-    private final DestinationCache destinations = new DestinationCache();
-    private final DestinationCache replyTos = new DestinationCache();
+    private final DecodedDestinationCache destinations = new DecodedDestinationCache();
+    private final DecodedDestinationCache replyTos = new DecodedDestinationCache();
     private final DeserializationFilter objectFilter;
 
     /** A decoder whose object messages may consist of the {@linkplain DeserializationFilter#standard() standard} classes. */
@@ -54,7 +54,7 @@ public final class JmsMessageDecoder {
             message.receive(properties, codec.flags().hasBody() ? body : null, deliveryCount);
             return message;
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw MessageErrors.malformed("message is malformed: length=" + length, e);
+            throw MessageExceptionFactory.malformed("message is malformed: length=" + length, e);
         }
     }
 
@@ -66,13 +66,13 @@ public final class JmsMessageDecoder {
             case MAP -> new EponaMapMessage();
             case STREAM -> new EponaStreamMessage();
             case OBJECT -> new EponaObjectMessage(objectFilter);
-            case NULL_VAL -> throw MessageErrors.malformed("unknown body kind: kind=" + codec.bodyKindRaw());
+            case NULL_VAL -> throw MessageExceptionFactory.malformed("unknown body kind: kind=" + codec.bodyKindRaw());
         };
     }
 
     private void decodeHeaders(EponaMessage message) throws JMSException {
         if (codec.priority() > 9) {
-            throw MessageErrors.malformed("priority is out of range: priority=" + codec.priority());
+            throw MessageExceptionFactory.malformed("priority is out of range: priority=" + codec.priority());
         }
         MessageFlagsDecoder flags = codec.flags();
         message.setJMSDeliveryMode(flags.persistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT);

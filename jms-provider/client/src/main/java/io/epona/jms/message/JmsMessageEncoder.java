@@ -1,7 +1,7 @@
 package io.epona.jms.message;
 
 import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsErrors;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -47,11 +47,11 @@ public final class JmsMessageEncoder {
 
     private static void requireEncodable(EponaMessage message) throws JMSException {
         if (message.minBodyLength() > Protocol.MAX_MESSAGE_LENGTH) {
-            throw MessageErrors.tooLong(message.minBodyLength());
+            throw MessageExceptionFactory.tooLong(message.minBodyLength());
         }
         int priority = message.getJMSPriority();
         if (priority < 0 || priority > 9) {
-            throw MessageErrors.invalid("priority is out of range: priority=" + priority + " minimum=0 maximum=9");
+            throw MessageExceptionFactory.invalid("priority is out of range: priority=" + priority + " minimum=0 maximum=9");
         }
     }
 
@@ -94,7 +94,7 @@ public final class JmsMessageEncoder {
         } else if (destination instanceof EponaDestination ours) {
             return ours.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
         }
-        throw JmsErrors.of(
+        throw JmsExceptionFactory.of(
                 ErrorCode.INVALID_DESTINATION,
                 "destination belongs to another provider: class="
                         + destination.getClass().getName());

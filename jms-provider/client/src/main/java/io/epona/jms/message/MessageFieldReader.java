@@ -47,7 +47,7 @@ final class MessageFieldReader {
     private ByteArraySlice take(int headerLength, long length) throws JMSException {
         int from = position + headerLength;
         if (length > buffer.capacity() - from) {
-            throw MessageErrors.malformed("message field is longer than the message: offset=" + from + " length="
+            throw MessageExceptionFactory.malformed("message field is longer than the message: offset=" + from + " length="
                     + length + " messageLength=" + buffer.capacity());
         }
         position = from + (int) length;

@@ -96,7 +96,7 @@ final class MessageFieldWriter {
 
     private ValuesEncoder.EntriesEncoder beginValues(int count) throws JMSException {
         if (count > Protocol.MAX_GROUP_COUNT) {
-            throw MessageErrors.invalid(
+            throw MessageExceptionFactory.invalid(
                     "message has too many values: count=" + count + " limit=" + Protocol.MAX_GROUP_COUNT);
         }
         values.wrapAndApplyHeader(buffer, position + Integer.BYTES, valuesHeader);
@@ -148,13 +148,13 @@ final class MessageFieldWriter {
     private void requireRoom(int length) throws JMSException {
         long total = (long) position - start + length;
         if (total > Protocol.MAX_MESSAGE_LENGTH) {
-            throw MessageErrors.tooLong(total);
+            throw MessageExceptionFactory.tooLong(total);
         }
     }
 
     private static void requireShort(String field, int length) throws JMSException {
         if (length > SHORT_LIMIT) {
-            throw MessageErrors.invalid(
+            throw MessageExceptionFactory.invalid(
                     "field is too long: field=" + field + " length=" + length + " limit=" + SHORT_LIMIT);
         }
     }

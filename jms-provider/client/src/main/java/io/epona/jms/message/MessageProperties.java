@@ -82,18 +82,18 @@ final class MessageProperties {
             return null;
         }
         return Durability.named(label.toString())
-                .orElseThrow(() -> MessageErrors.invalid("unknown durability: property=" + Durability.PROPERTY
+                .orElseThrow(() -> MessageExceptionFactory.invalid("unknown durability: property=" + Durability.PROPERTY
                         + " value=" + label + " allowed=" + Durability.labels()));
     }
 
     void set(String name, Object value) throws JMSException {
         PropertyNameValidator.requireSettable(name);
         if (isReadOnly) {
-            throw MessageErrors.notWriteable("properties");
+            throw MessageExceptionFactory.notWriteable("properties");
         }
         ValueKind kind = TypedValueCodec.kindOf(value);
         if (kind == ValueKind.NULL_VAL || kind == ValueKind.CHAR || kind == ValueKind.BYTES) {
-            throw MessageErrors.invalid("class of the property is not supported: name=" + name + " class="
+            throw MessageExceptionFactory.invalid("class of the property is not supported: name=" + name + " class="
                     + value.getClass().getName());
         }
         if (PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
@@ -118,7 +118,7 @@ final class MessageProperties {
 
     private Map<String, Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new TypedValuesReader(encoded).named();
+            values = new TypedValueGroupReader(encoded).named();
             encoded = null;
         }
         return values == null ? Collections.emptyMap() : values;

@@ -43,7 +43,7 @@ final class PropertyNameValidator {
     }
 
     private static JMSException wrongType(String name, Object value, String type) {
-        return MessageErrors.invalid("property has the wrong type: name=" + name + " type=" + type + " class="
+        return MessageExceptionFactory.invalid("property has the wrong type: name=" + name + " type=" + type + " class="
                 + (value == null ? null : value.getClass().getName()));
     }
 
@@ -55,9 +55,9 @@ final class PropertyNameValidator {
         if (name == null || name.isEmpty()) {
             throw new IllegalArgumentException("property has no name: name=" + name);
         } else if (!isIdentifier(name)) {
-            throw MessageErrors.invalid("property name is not an identifier: name=" + name);
+            throw MessageExceptionFactory.invalid("property name is not an identifier: name=" + name);
         } else if (isReserved(name)) {
-            throw MessageErrors.invalid("property name is reserved for the provider: name=" + name);
+            throw MessageExceptionFactory.invalid("property name is reserved for the provider: name=" + name);
         }
     }
 

@@ -12,7 +12,7 @@ final class SbeHeaderValidator {
         if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID
                 || header.templateId() != templateId
                 || header.blockLength() < minBlockLength) {
-            throw MessageErrors.malformed("unexpected SBE header: schema=" + header.schemaId()
+            throw MessageExceptionFactory.malformed("unexpected SBE header: schema=" + header.schemaId()
                     + " template=" + header.templateId() + " expectedTemplate=" + templateId + " blockLength="
                     + header.blockLength());
         }

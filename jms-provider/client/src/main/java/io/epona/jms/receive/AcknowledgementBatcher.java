@@ -2,7 +2,7 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.CloseDeadline;
-import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.ClientSessionContext;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class AcknowledgementBatcher {
 
     private record Sent(long sequence, List<AckRange> ranges) {}
 
-    private final SessionContext context;
+    private final ClientSessionContext context;
     private final ClientFrameWriter writer;
     private final SessionConsumerSet consumers;
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
@@ -38,7 +38,7 @@ public final class AcknowledgementBatcher {
     private boolean isScheduled;
     private boolean isAskScheduled;
 
-    public AcknowledgementBatcher(SessionContext context, SessionConsumerSet consumers) {
+    public AcknowledgementBatcher(ClientSessionContext context, SessionConsumerSet consumers) {
         this.context = context;
         this.writer = context.writer();
         this.consumers = consumers;
@@ -131,11 +131,11 @@ public final class AcknowledgementBatcher {
     }
 
     private void writeConfirmationRequest() {
-        writer.write(SessionRequestFrames.acknowledge(context.number(), lastSequence, List.of()));
+        writer.write(SessionRequestEncoder.acknowledge(context.number(), lastSequence, List.of()));
     }
 
     private void write(Sent sent) {
-        writer.write(SessionRequestFrames.acknowledge(context.number(), sent.sequence, sent.ranges));
+        writer.write(SessionRequestEncoder.acknowledge(context.number(), sent.sequence, sent.ranges));
     }
 
     /** Resends the unconfirmed acknowledgements after a reconnect, then those marked since. */

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 import java.util.HashMap;
@@ -10,13 +10,13 @@ import java.util.Map;
 
 /** Sends the requests of a session's queue browsers. Any thread; blocking methods take the session lock themselves. */
 public final class BrowseRequestSender {
-    private final SessionContext context;
-    private final SessionMonitor monitor;
-    private final PendingRequests requests;
+    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
+    private final RequestsAwaitingResponse requests;
     /** The snapshots that await a response, by request number. */
     private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
 
-    public BrowseRequestSender(SessionContext context, PendingRequests requests) {
+    public BrowseRequestSender(ClientSessionContext context, RequestsAwaitingResponse requests) {
         this.context = context;
         this.monitor = context.monitor();
         this.requests = requests;
@@ -62,10 +62,10 @@ public final class BrowseRequestSender {
         monitor.lock();
         try {
             int bytes = Math.max(1, context.uri().option(UriOption.PREFETCH_BYTES));
-            PendingRequests.Request request = requests.begin(
+            RequestsAwaitingResponse.Request request = requests.begin(
                     number -> {
                         awaited.put(number, snapshot);
-                        return SessionRequestFrames.browse(number, context.number(), snapshot, messages, bytes);
+                        return SessionRequestEncoder.browse(number, context.number(), snapshot, messages, bytes);
                     },
                     () -> {});
             try {

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFailure;
-import io.epona.jms.session.PendingRequests;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import java.util.List;
 
 /** The protocol state of one consumer. Guarded by the session lock. */
@@ -27,18 +27,18 @@ public final class ClientConsumer {
     }
 
     private final int number;
-    private final ConsumerEvents events;
-    private final ConsumerSourceSpec source;
+    private final ConsumerFrameHandler events;
+    private final ConsumerDestinationSpec source;
     private final PrefetchCredit prefetch;
     private final ConsumerDeliveryTracker deliveries;
     private final boolean isLoaded;
-    private PendingRequests.Request openRequest;
-    private PendingRequests.Request closeRequest;
+    private RequestsAwaitingResponse.Request openRequest;
+    private RequestsAwaitingResponse.Request closeRequest;
     private State state = State.OPENING;
     private boolean isOpenOnLink;
-    private ClientFailure failure;
+    private ClientErrorCodeAndText failure;
     /** Null if none is set. */
-    private ArrivalListener onArrival;
+    private MessageArrivalListener onArrival;
 
     /**
      * Creates a consumer that the broker has yet to accept.
@@ -48,8 +48,8 @@ public final class ClientConsumer {
      */
     ClientConsumer(
             int number,
-            ConsumerEvents events,
-            ConsumerSourceSpec source,
+            ConsumerFrameHandler events,
+            ConsumerDestinationSpec source,
             PrefetchCredit prefetch,
             PrefetchSlotTable table) {
         this(number, events, source, prefetch, table, false);
@@ -57,8 +57,8 @@ public final class ClientConsumer {
 
     private ClientConsumer(
             int number,
-            ConsumerEvents events,
-            ConsumerSourceSpec source,
+            ConsumerFrameHandler events,
+            ConsumerDestinationSpec source,
             PrefetchCredit prefetch,
             PrefetchSlotTable table,
             boolean isLoaded) {
@@ -73,8 +73,8 @@ public final class ClientConsumer {
     /** Creates a consumer that holds the deliveries that the broker has moved to it, and never receives more. */
     static ClientConsumer loaded(
             int number,
-            ConsumerEvents events,
-            ConsumerSourceSpec source,
+            ConsumerFrameHandler events,
+            ConsumerDestinationSpec source,
             PrefetchCredit prefetch,
             PrefetchSlotTable table,
             List<InboundDelivery> moved) {
@@ -92,11 +92,11 @@ public final class ClientConsumer {
     }
 
     /** The receiver of the broker's frames for this consumer. */
-    public ConsumerEvents events() {
+    public ConsumerFrameHandler events() {
         return events;
     }
 
-    ConsumerSourceSpec source() {
+    ConsumerDestinationSpec source() {
         return source;
     }
 
@@ -135,21 +135,21 @@ public final class ClientConsumer {
     }
 
     /** The request that opens it, on the current or an earlier link. */
-    PendingRequests.Request openRequest() {
+    RequestsAwaitingResponse.Request openRequest() {
         return openRequest;
     }
 
-    void openWith(PendingRequests.Request request) {
+    void openWith(RequestsAwaitingResponse.Request request) {
         openRequest = request;
         isOpenOnLink = false;
     }
 
     /** The request that closes it; null before the close. */
-    PendingRequests.Request closeRequest() {
+    RequestsAwaitingResponse.Request closeRequest() {
         return closeRequest;
     }
 
-    void closeWith(PendingRequests.Request request) {
+    void closeWith(RequestsAwaitingResponse.Request request) {
         closeRequest = request;
     }
 
@@ -163,7 +163,7 @@ public final class ClientConsumer {
     }
 
     /** Sets the arrival listener; null removes it. Lock held. */
-    public void onArrival(ArrivalListener listener) {
+    public void onArrival(MessageArrivalListener listener) {
         onArrival = listener;
     }
 
@@ -174,11 +174,11 @@ public final class ClientConsumer {
     }
 
     /** Why the broker rejected the consumer on a resume; normally null. */
-    ClientFailure failure() {
+    ClientErrorCodeAndText failure() {
         return failure;
     }
 
-    void fail(ClientFailure reason) {
+    void fail(ClientErrorCodeAndText reason) {
         failure = reason;
     }
 }

@@ -235,8 +235,8 @@ public final class ConsumerDeliveryTracker {
     }
 
     /** The deliveries to reclaim on a resume. */
-    ReclaimedDeliveries toReclaim() {
-        ReclaimedDeliveries held = new ReclaimedDeliveries(count());
+    DeliveriesReclaimedOnResume toReclaim() {
+        DeliveriesReclaimedOnResume held = new DeliveriesReclaimedOnResume(count());
         List<InboundDelivery> unseen = prefetched.first(prefetched.count());
         if (prefetched.isReordered()) {
             unseen.sort(Comparator.comparingLong(InboundDelivery::id));

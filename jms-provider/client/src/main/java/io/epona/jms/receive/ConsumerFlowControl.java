@@ -13,12 +13,12 @@ public final class ConsumerFlowControl {
     /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
     private final List<ClientConsumer> waiting = new ArrayList<>();
 
-    private final MessageGroupFence fence;
+    private final XaMessageGroupOrderGuard fence;
 
     private boolean isStarted;
     private boolean isRecovering;
 
-    public ConsumerFlowControl(ClientFrameWriter writer, MessageGroupFence fence) {
+    public ConsumerFlowControl(ClientFrameWriter writer, XaMessageGroupOrderGuard fence) {
         this.fence = fence;
         this.writer = writer;
     }

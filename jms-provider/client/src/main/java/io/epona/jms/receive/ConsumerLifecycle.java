@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import jakarta.jms.JMSException;
 
 /**
@@ -10,23 +10,23 @@ import jakarta.jms.JMSException;
  * methods take the session lock themselves.
  */
 public final class ConsumerLifecycle {
-    private final SessionContext context;
+    private final ClientSessionContext context;
     private final SessionTransport link;
-    private final ConsumerEvents events;
+    private final ConsumerFrameHandler events;
     private final SessionConsumerSet consumers;
     private final ConsumerOpener opening;
     private final AcknowledgementBatcher acknowledgements;
-    private final PendingRequests requests;
-    private final SessionMonitor monitor;
+    private final RequestsAwaitingResponse requests;
+    private final ClientSessionLock monitor;
 
     ConsumerLifecycle(
-            SessionContext context,
+            ClientSessionContext context,
             SessionTransport link,
-            ConsumerEvents events,
+            ConsumerFrameHandler events,
             SessionConsumerSet consumers,
             ConsumerOpener opening,
             AcknowledgementBatcher acknowledgements,
-            PendingRequests requests) {
+            RequestsAwaitingResponse requests) {
         this.context = context;
         this.link = link;
         this.events = events;
@@ -38,7 +38,7 @@ public final class ConsumerLifecycle {
     }
 
     /** Blocks until the broker has accepted the consumer. */
-    public ClientConsumer open(ConsumerSourceSpec source) throws JMSException {
+    public ClientConsumer open(ConsumerDestinationSpec source) throws JMSException {
         String what = "open consumer destination=" + source.destination() + " subscription=" + source.subscription();
         monitor.lock();
         ClientConsumer consumer = new ClientConsumer(
@@ -61,7 +61,7 @@ public final class ConsumerLifecycle {
 
     /** Cleans up after a failed open: the application got an exception, but the broker may have opened the consumer. */
     private void abortOpen(ClientConsumer consumer) {
-        PendingRequests.Request request = consumer.openRequest();
+        RequestsAwaitingResponse.Request request = consumer.openRequest();
         if (request != null && !monitor.hasFailed()) {
             consumer.moveTo(ClientConsumer.State.CLOSING);
             if (request.rejection() == null) {
@@ -115,14 +115,14 @@ public final class ConsumerLifecycle {
         }
     }
 
-    private PendingRequests.Request beginClose(ClientConsumer consumer) {
+    private RequestsAwaitingResponse.Request beginClose(ClientConsumer consumer) {
         if (consumer.deliveries().isReordered()) {
             consumers.returnPrefetched(consumer);
         }
         consumer.deliveries().dropPrefetched();
         long deliveredTo = consumer.deliveries().deliveredTo();
-        PendingRequests.Request request = requests.begin(
-                number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo),
+        RequestsAwaitingResponse.Request request = requests.begin(
+                number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo),
                 () -> onClosed(consumer));
         consumer.closeWith(request);
         return request;

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFailure;
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
 import io.epona.protocol.UriOption;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,22 +15,22 @@ public final class ConsumerOpener {
     /** The most deliveries listed per frame, so that one frame does not delay others for long. */
     private static final int PIECE_COUNT = 4_000;
 
-    private final SessionContext context;
+    private final ClientSessionContext context;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
-    private final PendingRequests requests;
-    private final Consumer<ClientFailure> onConsumerLost;
+    private final RequestsAwaitingResponse requests;
+    private final Consumer<ClientErrorCodeAndText> onConsumerLost;
     private final Set<ClientConsumer> unanswered = new HashSet<>();
-    private final List<LostDelivery> lostDeliveries = new ArrayList<>();
+    private final List<DeliveryLostInOutage> lostDeliveries = new ArrayList<>();
     private Runnable onAnswer = () -> {};
 
     /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpener(
-            SessionContext context,
+            ClientSessionContext context,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
-            PendingRequests requests,
-            Consumer<ClientFailure> onConsumerLost) {
+            RequestsAwaitingResponse requests,
+            Consumer<ClientErrorCodeAndText> onConsumerLost) {
         this.context = context;
         this.consumers = consumers;
         this.flow = flow;
@@ -77,21 +77,21 @@ public final class ConsumerOpener {
 
     private void open(ClientConsumer consumer, boolean isResumed, boolean isHolding) {
         assert context.monitor().isHeld();
-        PendingRequests.Request request = consumer.openRequest();
+        RequestsAwaitingResponse.Request request = consumer.openRequest();
         if (request == null || request.isComplete()) {
             request = requests.addFrameless(() -> onAnswered(consumer));
             consumer.openWith(request);
         }
         unanswered.add(consumer);
-        ReclaimedDeliveries held = isHolding ? consumer.deliveries().toReclaim() : ReclaimedDeliveries.NONE;
-        ReclaimedDeliveries.Piece piece = held.first(PIECE_COUNT);
+        DeliveriesReclaimedOnResume held = isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
+        DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
         int priority = context.uri().option(UriOption.CONSUMER_PRIORITY);
         context.writer()
-                .write(SessionRequestFrames.openConsumer(
+                .write(SessionRequestEncoder.openConsumer(
                         request.number(), context.number(), consumer, priority, isResumed, piece));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
-            context.writer().write(SessionRequestFrames.heldMore(consumer.number(), piece));
+            context.writer().write(SessionRequestEncoder.heldMore(consumer.number(), piece));
         }
     }
 
@@ -105,8 +105,8 @@ public final class ConsumerOpener {
     }
 
     /** Returns and clears the deliveries that the application has received and that went to other consumers. */
-    public List<LostDelivery> takeLostDeliveries() {
-        List<LostDelivery> refused = List.copyOf(lostDeliveries);
+    public List<DeliveryLostInOutage> takeLostDeliveries() {
+        List<DeliveryLostInOutage> refused = List.copyOf(lostDeliveries);
         lostDeliveries.clear();
         return refused;
     }
@@ -120,12 +120,12 @@ public final class ConsumerOpener {
     private void noteRefused(ClientConsumer consumer, long deliveryId, boolean wasAcknowledged) {
         // The session is requeueing its unacknowledged deliveries anyway.
         if (wasAcknowledged || !flow.isRecovering()) {
-            lostDeliveries.add(new LostDelivery(consumer, deliveryId, wasAcknowledged));
+            lostDeliveries.add(new DeliveryLostInOutage(consumer, deliveryId, wasAcknowledged));
         }
     }
 
     private void onAnswered(ClientConsumer consumer) {
-        ClientFailure refusal = consumer.openRequest().rejection();
+        ClientErrorCodeAndText refusal = consumer.openRequest().rejection();
         if (refusal == null) {
             onOpened(consumer);
         } else {
@@ -143,14 +143,14 @@ public final class ConsumerOpener {
             // The consumer was reopened only to reclaim its unacknowledged deliveries.
             long deliveredTo = consumer.keptTo();
             requests.begin(
-                    number -> SessionRequestFrames.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
+                    number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
         flow.grant(consumer);
         consumer.arrived();
         context.monitor().signalArrival();
     }
 
-    private void onRefused(ClientConsumer consumer, ClientFailure refusal) {
+    private void onRefused(ClientConsumer consumer, ClientErrorCodeAndText refusal) {
         // The subscription is deleted or has another owner, so all its deliveries are lost.
         consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
         if (consumer.state() == ClientConsumer.State.CLOSING) {

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -15,18 +15,18 @@ import java.util.function.Consumer;
  * <p>Lock order: this session's monitor first and then, on the event loop, the target's.
  */
 public final class ServerSessionLoader {
-    private final SessionContext context;
-    private final SessionMonitor monitor;
+    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
     private final SessionTransport link;
-    private final PendingRequests requests;
-    private final SessionReceiver receiving;
+    private final RequestsAwaitingResponse requests;
+    private final ClientSessionReceiver receiving;
     private final ConsumerFlowControl flow;
 
     public ServerSessionLoader(
-            SessionContext context,
+            ClientSessionContext context,
             SessionTransport link,
-            PendingRequests requests,
-            SessionReceiver receiving,
+            RequestsAwaitingResponse requests,
+            ClientSessionReceiver receiving,
             ConsumerFlowControl flow) {
         this.context = context;
         this.monitor = context.monitor();
@@ -66,17 +66,17 @@ public final class ServerSessionLoader {
      * @param onLoaded receives them, with the target's lock held; not called if there are none
      * @return whether any were loaded
      */
-    public boolean load(ClientConsumer source, SessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
+    public boolean load(ClientConsumer source, ClientSessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
             throws JMSException {
         monitor.lock();
         try {
             int number = link.nextConsumer();
-            ServerSessionLoadRequest load = new ServerSessionLoadRequest(
+            ServerSessionTransferRequest load = new ServerSessionTransferRequest(
                     source, target.session(), number, Math.min(limit, Protocol.MAX_GROUP_COUNT));
             load.askWith(requests.begin(
-                    id -> SessionRequestFrames.load(id, load), () -> onAnswered(load, target, onLoaded)));
+                    id -> SessionRequestEncoder.load(id, load), () -> onAnswered(load, target, onLoaded)));
             monitor.awaitUninterruptibly(
-                    load.request()::isComplete, SessionMonitor.Wait.unlimited("load a server session"));
+                    load.request()::isComplete, ClientSessionLock.Wait.unlimited("load a server session"));
             load.request().throwIfRejected();
             return !load.chosen().isEmpty();
         } finally {
@@ -87,7 +87,7 @@ public final class ServerSessionLoader {
     /**
      * Runs in the same event loop task as the response, so that a resume sees the deliveries in exactly one session.
      */
-    private void onAnswered(ServerSessionLoadRequest load, SessionReceiver target, Consumer<ClientConsumer> onLoaded) {
+    private void onAnswered(ServerSessionTransferRequest load, ClientSessionReceiver target, Consumer<ClientConsumer> onLoaded) {
         List<InboundDelivery> moved = load.chosen();
         if (load.request().rejection() == null && !moved.isEmpty()) {
             receiving.moveAway(load.source(), moved);

@@ -17,7 +17,7 @@ public final class SessionConsumerSet {
     private final ChunkedQueue<ClientConsumer> marked = new ChunkedQueue<>();
 
     private final PrefetchSlotTable waiting = new PrefetchSlotTable();
-    private final MessageGroupFence fence = new MessageGroupFence();
+    private final XaMessageGroupOrderGuard fence = new XaMessageGroupOrderGuard();
     private final ClientFrameWriter writer;
 
     public SessionConsumerSet(ClientFrameWriter writer) {
@@ -29,7 +29,7 @@ public final class SessionConsumerSet {
         return waiting;
     }
 
-    public MessageGroupFence fence() {
+    public XaMessageGroupOrderGuard fence() {
         return fence;
     }
 
@@ -110,7 +110,7 @@ public final class SessionConsumerSet {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         DeliveryIdRanges ranges = deliveries.prefetchedRanges();
         if (!ranges.isEmpty()) {
-            writer.write(SessionRequestFrames.giveBack(consumer.number(), ranges));
+            writer.write(SessionRequestEncoder.giveBack(consumer.number(), ranges));
             deliveries.firstPrefetched(deliveries.prefetchedCount()).forEach(consumer.prefetch()::use);
             deliveries.dropPrefetched();
         }

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.CloseDeadline;
 import jakarta.jms.JMSException;
 import javax.transaction.xa.XAException;
@@ -35,7 +35,7 @@ public interface SessionTransport {
     CloseDeadline closeDeadline();
 
     /** Reports a permanent failure that no caller is waiting for. */
-    void report(ClientFailure failure);
+    void report(ClientErrorCodeAndText failure);
 
     /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     long queryBranchTimeoutMs() throws JMSException, XAException;

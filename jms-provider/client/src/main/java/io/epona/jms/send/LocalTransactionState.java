@@ -1,9 +1,9 @@
 package io.epona.jms.send;
 
-import io.epona.jms.errors.JmsErrors;
-import io.epona.jms.receive.LostDelivery;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.receive.SessionConsumerSet;
-import io.epona.jms.session.ClientFailure;
+import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -13,14 +13,14 @@ import java.util.List;
  * by the session lock.
  */
 public final class LocalTransactionState {
-    private final SendWindow sends;
+    private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
-    private ClientFailure rollbackCause;
+    private ClientErrorCodeAndText rollbackCause;
 
     /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
     private long unsettledCommit;
 
-    public LocalTransactionState(SendWindow sends, SessionConsumerSet consumers) {
+    public LocalTransactionState(SendFlowControlWindow sends, SessionConsumerSet consumers) {
         this.sends = sends;
         this.consumers = consumers;
     }
@@ -30,7 +30,7 @@ public final class LocalTransactionState {
     }
 
     /** Why the current transaction is rollback-only; null if it is not. */
-    public ClientFailure rollbackCause() {
+    public ClientErrorCodeAndText rollbackCause() {
         return rollbackCause;
     }
 
@@ -43,30 +43,30 @@ public final class LocalTransactionState {
      *
      * @return null if there was no commit or it succeeded, else why it failed
      */
-    public ClientFailure awaitSettled() throws JMSException {
+    public ClientErrorCodeAndText awaitSettled() throws JMSException {
         if (unsettledCommit == 0) {
             return null;
         }
-        ClientFailure rejection = sends.awaitOutcome(unsettledCommit, "commit");
+        ClientErrorCodeAndText rejection = sends.awaitOutcome(unsettledCommit, "commit");
         unsettledCommit = 0;
         return rejection;
     }
 
     /** The exception for a commit that was rolled back. */
-    public static JMSException rolledBack(ClientFailure reason) {
-        return JmsErrors.of(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
+    public static JMSException rolledBack(ClientErrorCodeAndText reason) {
+        return JmsExceptionFactory.of(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
     }
 
     /** The exception for an acknowledgement that came too late. */
     public static JMSException lostToOtherConsumer() {
-        return JmsErrors.of(
+        return JmsExceptionFactory.of(
                 ErrorCode.TAKEN_BY_OTHERS, "not acknowledged: a message has gone to another consumer or was deleted");
     }
 
     /** Called after a reconnect, when the broker has dropped its part of the current transaction. */
     public void onResumed() {
         if (!sends.log().isTransactionKept()) {
-            rollbackCause = UnsettledSendLog.LOST;
+            rollbackCause = UnconfirmedSendLog.LOST;
         }
     }
 
@@ -74,18 +74,18 @@ public final class LocalTransactionState {
      * Handles deliveries that the application has received and that may have gone to other consumers. One that was
      * acknowledged outside a commit is ignored, since there is no caller to report it to.
      */
-    public void onRefused(List<LostDelivery> refused) {
-        List<UnsettledEntry.Commit> commits = sends.log().commits();
-        for (LostDelivery delivery : refused) {
+    public void onRefused(List<DeliveryLostInOutage> refused) {
+        List<UnconfirmedSendOrCommit.Commit> commits = sends.log().commits();
+        for (DeliveryLostInOutage delivery : refused) {
             if (delivery.wasAcknowledged()) {
                 commits.removeIf(commit -> voidIfItAcknowledges(commit, delivery));
             } else {
-                rollbackCause = UnsettledSendLog.TAKEN_BY_OTHERS;
+                rollbackCause = UnconfirmedSendLog.TAKEN_BY_OTHERS;
             }
         }
     }
 
-    private boolean voidIfItAcknowledges(UnsettledEntry.Commit commit, LostDelivery delivery) {
+    private boolean voidIfItAcknowledges(UnconfirmedSendOrCommit.Commit commit, DeliveryLostInOutage delivery) {
         boolean isConcerned = commit.ranges().stream().anyMatch(delivery::isIn);
         if (isConcerned) {
             sends.log().voidCommit(commit);

@@ -3,7 +3,7 @@ package io.epona.jms.session;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.ClientEventLoop;
-import io.epona.protocol.transport.FrameBuffer;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
@@ -46,9 +46,9 @@ public final class ClientFrameWriter {
     /** Sessions that have acknowledgements to write at the next flush, so that many become one frame. */
     private final ArrayDeque<Runnable> beforeFlush = new ArrayDeque<>();
 
-    private FrameBuffer filling;
+    private OutgoingFrameBuffer filling;
     /** Event loop only. */
-    private FrameBuffer flushing;
+    private OutgoingFrameBuffer flushing;
 
     private FrameLink link;
     private boolean isFlushScheduled;
@@ -59,8 +59,8 @@ public final class ClientFrameWriter {
 
     public ClientFrameWriter(ClientEventLoop loop) {
         this.loop = loop;
-        filling = new FrameBuffer(loop.frameMemory());
-        flushing = new FrameBuffer(loop.frameMemory());
+        filling = new OutgoingFrameBuffer(loop.frameMemory());
+        flushing = new OutgoingFrameBuffer(loop.frameMemory());
     }
 
     public void attach(FrameLink newLink) {
@@ -272,7 +272,7 @@ public final class ClientFrameWriter {
         try {
             isFlushScheduled = false;
             isFlushing = true;
-            FrameBuffer filled = filling;
+            OutgoingFrameBuffer filled = filling;
             filling = flushing;
             flushing = filled;
             if (!beforeFlush.isEmpty()) {

@@ -2,11 +2,11 @@ package io.epona.jms.xa;
 
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.SessionConsumerSet;
-import io.epona.jms.send.SendWindow;
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
-import io.epona.jms.session.SessionLinkPhase;
-import io.epona.jms.session.SessionMonitor;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.SessionOpeningPhase;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
@@ -27,18 +27,18 @@ import javax.transaction.xa.XAResource;
  */
 public final class SessionXaBranches {
     private final XaParticipantRegistry shared;
-    private final SessionContext context;
+    private final ClientSessionContext context;
     private final Owner owner;
     private final XaSessionTransport link;
     private final SessionConsumerSet consumers;
     private final AcknowledgementBatcher acknowledgements;
-    private final PendingRequests requests;
-    private final EndedBranchGuard stranded = new EndedBranchGuard();
-    private final EndedBranchParts ended;
+    private final RequestsAwaitingResponse requests;
+    private final EndedXaBranchGuard stranded = new EndedXaBranchGuard();
+    private final EndedXaBranchParts ended;
 
     private final Set<BranchXid> suspended = new HashSet<>();
-    private final XaEndRequests ends;
-    private final XaWorkLog work;
+    private final XaEndRequestTracker ends;
+    private final UnpreparedXaWork work;
     private final XaRequestSender exchange;
 
     private int lastPart;
@@ -65,13 +65,13 @@ public final class SessionXaBranches {
     }
 
     public SessionXaBranches(
-            SessionContext context,
+            ClientSessionContext context,
             Owner owner,
             XaSessionTransport link,
-            SendWindow sends,
+            SendFlowControlWindow sends,
             SessionConsumerSet consumers,
             AcknowledgementBatcher acknowledgements,
-            PendingRequests requests) {
+            RequestsAwaitingResponse requests) {
         this.shared = link.sharedBranches();
         this.context = context;
         this.owner = owner;
@@ -79,13 +79,13 @@ public final class SessionXaBranches {
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.ended = new EndedBranchParts(consumers.fence());
-        this.work = new XaWorkLog(context, sends, ended);
-        this.ends = new XaEndRequests(context, requests);
+        this.ended = new EndedXaBranchParts(consumers.fence());
+        this.work = new UnpreparedXaWork(context, sends, ended);
+        this.ends = new XaEndRequestTracker(context, requests);
         this.exchange = new XaRequestSender(context, owner, requests, ends);
     }
 
-    public XaWorkLog work() {
+    public UnpreparedXaWork work() {
         return work;
     }
 
@@ -152,9 +152,9 @@ public final class SessionXaBranches {
             context.monitor().await(context.phase()::isLinked, context.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
-            PendingRequests.Request request = requests.addFrameless(() -> {});
-            work.setCurrent(new SessionBranchPart(xid, ++lastPart, kind, timeoutMs, request));
-            context.writer().writeAwaited(XaRequestFrames.start(context.number(), work.current()));
+            RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {});
+            work.setCurrent(new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, request));
+            context.writer().writeAwaited(XaRequestEncoder.start(context.number(), work.current()));
             boolean isGranted = false;
             try {
                 requests.await(request, "start branch xid=" + xid);
@@ -201,7 +201,7 @@ public final class SessionXaBranches {
         context.monitor().lock();
         try {
             boolean isEarly = false;
-            SessionBranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
+            SessionXaBranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
             if (part == null) {
                 part = ended.last(xid);
                 if (kind == BranchEnd.SUSPEND) {
@@ -227,8 +227,8 @@ public final class SessionXaBranches {
                 }
             }
             if (context.phase().isLinked()) {
-                part.setEndLink(context.writer().writeAwaited(XaRequestFrames.end(context.number(), part)));
-            } else if (context.phase().is(SessionLinkPhase.Phase.REPLAYING)) {
+                part.setEndLink(context.writer().writeAwaited(XaRequestEncoder.end(context.number(), part)));
+            } else if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
                 work.addEndToReplay(part);
             }
             if (!isEarly) {
@@ -239,7 +239,7 @@ public final class SessionXaBranches {
         }
     }
 
-    private void awaitEnd(SessionBranchPart part) throws JMSException, XAException {
+    private void awaitEnd(SessionXaBranchPart part) throws JMSException, XAException {
         requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
         XaResponse answer = exchange.takeResponse(part.endRequest());
         if (answer.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
@@ -256,7 +256,7 @@ public final class SessionXaBranches {
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        return new XaBranchCompletion(this, shared, xid).run(verb);
+        return new ClientXaBranchCompleter(this, shared, xid).run(verb);
     }
 
     /**
@@ -266,12 +266,12 @@ public final class SessionXaBranches {
      * @param requester that other session; null if the broker must already have the parts
      * @return the number of parts, 0 if the session has failed
      */
-    int awaitParts(BranchXid xid, SessionContext requester) throws JMSException {
+    int awaitParts(BranchXid xid, ClientSessionContext requester) throws JMSException {
         context.monitor().lock();
         try {
-            List<SessionBranchPart> parts = ended.of(xid);
+            List<SessionXaBranchPart> parts = ended.of(xid);
             if (!parts.isEmpty()) {
-                SessionMonitor monitor = context.monitor();
+                ClientSessionLock monitor = context.monitor();
                 monitor.awaitUninterruptibly(
                         () -> context.phase().isLinked() && ends.haveReachedBroker(parts, requester)
                                 || monitor.hasFailed(),
@@ -283,7 +283,7 @@ public final class SessionXaBranches {
         }
     }
 
-    XaEndRequests ends() {
+    XaEndRequestTracker ends() {
         return ends;
     }
 
@@ -300,7 +300,7 @@ public final class SessionXaBranches {
                         XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
             }
             drop(xid);
-            return context.phase().is(SessionLinkPhase.Phase.REPLAYING);
+            return context.phase().is(SessionOpeningPhase.Phase.REPLAYING);
         } finally {
             context.monitor().unlock();
         }
@@ -322,7 +322,7 @@ public final class SessionXaBranches {
         owner.onBranchCompleted(isUndone);
     }
 
-    SessionContext context() {
+    ClientSessionContext context() {
         return context;
     }
 

@@ -1,18 +1,18 @@
 package io.epona.jms.xa;
 
 import io.epona.jms.send.ResendBufferArena;
-import io.epona.jms.send.SendWindow;
+import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.ClientSessionContext;
 import java.util.ArrayDeque;
 
 /** Resends a session's unprepared XA work, in order, on a new link. Guarded by the session lock. */
 final class XaBranchResender {
-    private final SessionContext context;
-    private final SendWindow sends;
+    private final ClientSessionContext context;
+    private final SendFlowControlWindow sends;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
-    XaBranchResender(SessionContext context, SendWindow sends) {
+    XaBranchResender(ClientSessionContext context, SendFlowControlWindow sends) {
         this.context = context;
         this.sends = sends;
     }
@@ -24,8 +24,8 @@ final class XaBranchResender {
         steps.clear();
     }
 
-    void add(SessionBranchPart part) {
-        steps.add(new Step(XaRequestFrames.start(context.number(), part), null, 0));
+    void add(SessionXaBranchPart part) {
+        steps.add(new Step(XaRequestEncoder.start(context.number(), part), null, 0));
         for (int i = 0; i < part.sends().size(); i++) {
             steps.add(new Step(null, part.sends().get(i), i + 1));
         }
@@ -35,13 +35,13 @@ final class XaBranchResender {
     }
 
     /** Appends a send that was made during the replay. */
-    void addLastSend(SessionBranchPart part) {
+    void addLastSend(SessionXaBranchPart part) {
         steps.add(new Step(null, part.sends().get(part.sends().size() - 1), part.sendCount()));
     }
 
     /** Appends the end of a part, which may have happened during the replay. */
-    void addEnd(SessionBranchPart part) {
-        steps.add(new Step(XaRequestFrames.end(context.number(), part), null, 0));
+    void addEnd(SessionXaBranchPart part) {
+        steps.add(new Step(XaRequestEncoder.end(context.number(), part), null, 0));
     }
 
     /** Continues as far as the credit allows; returns whether the replay is complete. */

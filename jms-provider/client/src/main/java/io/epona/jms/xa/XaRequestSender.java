@@ -1,7 +1,7 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.PendingRequests;
-import io.epona.jms.session.SessionContext;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
@@ -12,15 +12,15 @@ import javax.transaction.xa.XAException;
 
 /** Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any thread. */
 public final class XaRequestSender {
-    private final SessionContext context;
+    private final ClientSessionContext context;
     private final SessionXaBranches.Owner owner;
-    private final PendingRequests requests;
-    private final XaEndRequests ends;
+    private final RequestsAwaitingResponse requests;
+    private final XaEndRequestTracker ends;
     private final Map<Integer, XaResponse> answers = new HashMap<>();
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
 
     XaRequestSender(
-            SessionContext context, SessionXaBranches.Owner owner, PendingRequests requests, XaEndRequests ends) {
+            ClientSessionContext context, SessionXaBranches.Owner owner, RequestsAwaitingResponse requests, XaEndRequestTracker ends) {
         this.context = context;
         this.owner = owner;
         this.requests = requests;
@@ -32,8 +32,8 @@ public final class XaRequestSender {
         context.monitor().lock();
         try {
             owner.checkNotEnded();
-            PendingRequests.Request request = requests.beginAwaited(
-                    number -> XaRequestFrames.complete(number, context.number(), verb, xid, parts));
+            RequestsAwaitingResponse.Request request = requests.beginAwaited(
+                    number -> XaRequestEncoder.complete(number, context.number(), verb, xid, parts));
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
@@ -45,8 +45,8 @@ public final class XaRequestSender {
         context.monitor().lock();
         try {
             owner.checkNotEnded();
-            PendingRequests.Request request =
-                    requests.call(number -> XaRequestFrames.list(number, context.number(), isAll), "list branches");
+            RequestsAwaitingResponse.Request request =
+                    requests.call(number -> XaRequestEncoder.list(number, context.number(), isAll), "list branches");
             request.throwIfRejected();
             List<XaBranchInfo> listing = listings.remove(request.number());
             return listing == null ? List.of() : listing;
@@ -55,7 +55,7 @@ public final class XaRequestSender {
         }
     }
 
-    XaResponse takeResponse(PendingRequests.Request request) throws JMSException {
+    XaResponse takeResponse(RequestsAwaitingResponse.Request request) throws JMSException {
         request.throwIfRejected();
         XaResponse answer = answers.remove(request.number());
         return answer == null ? new XaResponse(XAException.XAER_RMERR, "response has no XA result") : answer;

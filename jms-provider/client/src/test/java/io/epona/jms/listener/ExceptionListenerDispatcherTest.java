@@ -3,7 +3,7 @@ package io.epona.jms.listener;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.jms.Await;
-import io.epona.protocol.transport.IsolatedThreads;
+import io.epona.protocol.transport.SharedDaemonThreadFactory;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,7 +78,7 @@ class ExceptionListenerDispatcherTest {
         List<ClassLoader> seen = Collections.synchronizedList(new ArrayList<>());
         reports.setListener(failure -> seen.add(Thread.currentThread().getContextClassLoader()));
 
-        IsolatedThreads.newThread(() -> reports.add(new JMSException("from the event loop")), "event loop")
+        SharedDaemonThreadFactory.newThread(() -> reports.add(new JMSException("from the event loop")), "event loop")
                 .start();
 
         Await.await(() -> seen.size() == 1, "it is heard");

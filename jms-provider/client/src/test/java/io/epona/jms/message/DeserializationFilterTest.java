@@ -30,7 +30,7 @@ class DeserializationFilterTest {
         "*,                com.acme.Order,       false",
     })
     void shouldMatchClassesAndPackages(String pattern, String className, boolean isMatch) {
-        ClassPatterns patterns = ClassPatterns.of(Set.of()).with(Set.of(pattern));
+        ClassNamePatterns patterns = ClassNamePatterns.of(Set.of()).with(Set.of(pattern));
 
         assertEquals(isMatch, patterns.matches(className));
     }

@@ -24,7 +24,7 @@ class ConsumerDeliveryTrackerTest {
 
     private List<Long> held() {
         List<Long> ids = new ArrayList<>();
-        ReclaimedDeliveries held = deliveries.toReclaim();
+        DeliveriesReclaimedOnResume held = deliveries.toReclaim();
         for (int i = 0; i < held.count(); i++) {
             ids.add(held.id(i));
             assertEquals(100 + held.id(i), held.messageNumber(i));

@@ -12,17 +12,17 @@ public final class ScramClient {
 
     /** Starts an exchange for a user. */
     public ScramClient(String user) {
-        this(user, ScramFields.newNonce());
+        this(user, ScramMessageFields.newNonce());
     }
 
     ScramClient(String user, String nonce) {
         this.nonce = nonce;
-        firstBare = "n=" + ScramFields.escaped(user) + ",r=" + nonce;
+        firstBare = "n=" + ScramMessageFields.escaped(user) + ",r=" + nonce;
     }
 
     /** The client-first message. */
     public String first() {
-        return ScramFields.GS2_HEADER + firstBare;
+        return ScramMessageFields.GS2_HEADER + firstBare;
     }
 
     /** Derives the keys from the user's password, a salt and an iteration count; it may cache them. */
@@ -39,19 +39,19 @@ public final class ScramClient {
      *     brute-force the password, or so high that it would tie up this machine
      */
     public String proof(String challenge, KeySource source) throws ScramException {
-        String fullNonce = ScramFields.value(challenge, 0, 'r');
-        byte[] salt = ScramFields.bytes(ScramFields.value(challenge, 1, 's'), 's');
-        int iterations = iterations(ScramFields.value(challenge, 2, 'i'));
+        String fullNonce = ScramMessageFields.value(challenge, 0, 'r');
+        byte[] salt = ScramMessageFields.bytes(ScramMessageFields.value(challenge, 1, 's'), 's');
+        int iterations = iterations(ScramMessageFields.value(challenge, 2, 'i'));
         if (!fullNonce.startsWith(nonce) || fullNonce.length() == nonce.length()) {
             throw new ScramException("challenge belongs to another attempt");
         }
-        String withoutProof = "c=" + ScramFields.base64(ScramFields.GS2_HEADER.getBytes(StandardCharsets.US_ASCII))
+        String withoutProof = "c=" + ScramMessageFields.base64(ScramMessageFields.GS2_HEADER.getBytes(StandardCharsets.US_ASCII))
                 + ",r=" + fullNonce;
         authMessage = firstBare + "," + challenge + "," + withoutProof;
         ScramKeys keys = source.keys(salt, iterations);
         serverKey = keys.serverKey();
-        byte[] signature = ScramFunctions.hmac(ScramFunctions.hash(keys.clientKey()), authMessage);
-        return withoutProof + ",p=" + ScramFields.base64(ScramFunctions.xor(keys.clientKey(), signature));
+        byte[] signature = ScramCryptoFunctions.hmac(ScramCryptoFunctions.hash(keys.clientKey()), authMessage);
+        return withoutProof + ",p=" + ScramMessageFields.base64(ScramCryptoFunctions.xor(keys.clientKey(), signature));
     }
 
     private static int iterations(String text) throws ScramException {
@@ -65,8 +65,8 @@ public final class ScramClient {
 
     /** @throws ScramException if the server's signature is wrong, so that it may be an impostor */
     public void checkServer(String serverFinal) throws ScramException {
-        byte[] signature = ScramFields.bytes(ScramFields.value(serverFinal, 0, 'v'), 'v');
-        if (serverKey == null || !MessageDigest.isEqual(signature, ScramFunctions.hmac(serverKey, authMessage))) {
+        byte[] signature = ScramMessageFields.bytes(ScramMessageFields.value(serverFinal, 0, 'v'), 'v');
+        if (serverKey == null || !MessageDigest.isEqual(signature, ScramCryptoFunctions.hmac(serverKey, authMessage))) {
             throw new ScramException("server could not prove that it knows the user");
         }
     }

@@ -19,16 +19,16 @@ public final class ScramServer {
 
     /** @throws ScramException if the client-first message is malformed */
     public static ScramServer begin(String clientFirst) throws ScramException {
-        return begin(clientFirst, ScramFields.newNonce());
+        return begin(clientFirst, ScramMessageFields.newNonce());
     }
 
     static ScramServer begin(String clientFirst, String serverNonce) throws ScramException {
-        if (!clientFirst.startsWith(ScramFields.GS2_HEADER)) {
-            throw new ScramException("first message must begin with " + ScramFields.GS2_HEADER);
+        if (!clientFirst.startsWith(ScramMessageFields.GS2_HEADER)) {
+            throw new ScramException("first message must begin with " + ScramMessageFields.GS2_HEADER);
         }
-        String bare = clientFirst.substring(ScramFields.GS2_HEADER.length());
-        String user = ScramFields.unescaped(ScramFields.value(bare, 0, 'n'));
-        return new ScramServer(user, bare, ScramFields.value(bare, 1, 'r') + serverNonce);
+        String bare = clientFirst.substring(ScramMessageFields.GS2_HEADER.length());
+        String user = ScramMessageFields.unescaped(ScramMessageFields.value(bare, 0, 'n'));
+        return new ScramServer(user, bare, ScramMessageFields.value(bare, 1, 'r') + serverNonce);
     }
 
     /** The user name that the client claims. */
@@ -39,7 +39,7 @@ public final class ScramServer {
     /** Creates the server-first message. For an unknown user, pass a decoy verifier. */
     public String challenge(ScramVerifier known) {
         verifier = known;
-        challenge = "r=" + nonce + ",s=" + ScramFields.base64(known.salt()) + ",i=" + known.iterations();
+        challenge = "r=" + nonce + ",s=" + ScramMessageFields.base64(known.salt()) + ",i=" + known.iterations();
         return challenge;
     }
 
@@ -50,20 +50,20 @@ public final class ScramServer {
      * @throws ScramException if the client-final message is malformed
      */
     public String check(String clientFinal) throws ScramException {
-        String binding = ScramFields.value(clientFinal, 0, 'c');
-        String expected = ScramFields.base64(ScramFields.GS2_HEADER.getBytes(StandardCharsets.US_ASCII));
+        String binding = ScramMessageFields.value(clientFinal, 0, 'c');
+        String expected = ScramMessageFields.base64(ScramMessageFields.GS2_HEADER.getBytes(StandardCharsets.US_ASCII));
         if (challenge == null
                 || !binding.equals(expected)
-                || !ScramFields.value(clientFinal, 1, 'r').equals(nonce)) {
+                || !ScramMessageFields.value(clientFinal, 1, 'r').equals(nonce)) {
             throw new ScramException("proof belongs to another attempt");
         }
-        byte[] proof = ScramFields.bytes(ScramFields.value(clientFinal, 2, 'p'), 'p');
-        if (proof.length != ScramFunctions.LENGTH) {
+        byte[] proof = ScramMessageFields.bytes(ScramMessageFields.value(clientFinal, 2, 'p'), 'p');
+        if (proof.length != ScramCryptoFunctions.LENGTH) {
             throw new ScramException("proof has a wrong length: length=" + proof.length);
         }
         String authMessage = clientFirstBare + "," + challenge + ",c=" + binding + ",r=" + nonce;
-        byte[] clientKey = ScramFunctions.xor(proof, ScramFunctions.hmac(verifier.storedKey(), authMessage));
-        boolean isRight = MessageDigest.isEqual(ScramFunctions.hash(clientKey), verifier.storedKey());
-        return isRight ? "v=" + ScramFields.base64(ScramFunctions.hmac(verifier.serverKey(), authMessage)) : null;
+        byte[] clientKey = ScramCryptoFunctions.xor(proof, ScramCryptoFunctions.hmac(verifier.storedKey(), authMessage));
+        boolean isRight = MessageDigest.isEqual(ScramCryptoFunctions.hash(clientKey), verifier.storedKey());
+        return isRight ? "v=" + ScramMessageFields.base64(ScramCryptoFunctions.hmac(verifier.serverKey(), authMessage)) : null;
     }
 }

@@ -51,7 +51,7 @@ public final class ScramVerifier {
 
     static ScramVerifier of(char[] password, byte[] salt, int iterations) {
         ScramKeys keys = ScramKeys.derive(password, salt, iterations);
-        return new ScramVerifier(iterations, salt, ScramFunctions.hash(keys.clientKey()), keys.serverKey());
+        return new ScramVerifier(iterations, salt, ScramCryptoFunctions.hash(keys.clientKey()), keys.serverKey());
     }
 
     /**
@@ -73,8 +73,8 @@ public final class ScramVerifier {
         Base64.Decoder base64 = Base64.getDecoder();
         byte[] storedKey = base64.decode(matcher.group(3));
         byte[] serverKey = base64.decode(matcher.group(4));
-        if (storedKey.length != ScramFunctions.LENGTH || serverKey.length != ScramFunctions.LENGTH) {
-            throw new IllegalArgumentException("keys must have " + ScramFunctions.LENGTH + " bytes: storedKey="
+        if (storedKey.length != ScramCryptoFunctions.LENGTH || serverKey.length != ScramCryptoFunctions.LENGTH) {
+            throw new IllegalArgumentException("keys must have " + ScramCryptoFunctions.LENGTH + " bytes: storedKey="
                     + storedKey.length + " serverKey=" + serverKey.length);
         }
         return new ScramVerifier(iterations, base64.decode(matcher.group(2)), storedKey, serverKey);

@@ -29,7 +29,7 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
      * @throws TlsException if one of the files cannot be used
      */
     public SSLEngine engine(String host, int port) throws TlsException {
-        SSLContext source = context == null ? context(files, ExplainingTrustVerifier.read(files)) : context;
+        SSLContext source = context == null ? context(files, ExplainingCertificateVerifier.read(files)) : context;
         SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
@@ -43,7 +43,7 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
     }
 
     /** @param trust null to request no certificate from the peer */
-    static SSLContext context(TlsFiles files, ExplainingTrustVerifier trust) throws TlsException {
+    static SSLContext context(TlsFiles files, ExplainingCertificateVerifier trust) throws TlsException {
         try {
             KeyManager[] keys = files.certificate() == null
                     ? null
@@ -52,7 +52,7 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
             context.init(keys, trust == null ? null : new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new TlsException(files.certificate(), ExplainingTrustVerifier.explained(e), e);
+            throw new TlsException(files.certificate(), ExplainingCertificateVerifier.explained(e), e);
         }
     }
 }

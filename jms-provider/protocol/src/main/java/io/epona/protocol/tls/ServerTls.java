@@ -50,7 +50,7 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
      * @throws TlsException if it cannot be used
      */
     public List<String> hosts() throws TlsException {
-        return CertificateNames.hosts(TlsKeyMaterial.read(files).chain().get(0));
+        return CertificateSubjectNames.hosts(TlsKeyMaterial.read(files).chain().get(0));
     }
 
     /**

@@ -31,12 +31,12 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
             byte[] content = TlsFiles.read(file);
             List<PemBlock> blocks = PemBlock.all(content);
             TlsKeyMaterial identity = blocks.isEmpty()
-                    ? inStore(file, KeyStores.open(file, content, files.password()), files)
-                    : inPem(KeyStores.certificates(blocks), files.key() == null ? blocks : keyFile(files), files);
+                    ? inStore(file, KeyStoreLoader.open(file, content, files.password()), files)
+                    : inPem(KeyStoreLoader.certificates(blocks), files.key() == null ? blocks : keyFile(files), files);
             identity.certificate().checkValidity();
             return identity;
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new TlsException(file, ExplainingTrustVerifier.explained(e), e);
+            throw new TlsException(file, ExplainingCertificateVerifier.explained(e), e);
         }
     }
 
@@ -80,7 +80,7 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
         }
         PemBlock block = found.get().type().startsWith("ENCRYPTED") ? decrypt(file, found.get(), files) : found.get();
         for (X509Certificate certificate : certificates) {
-            PrivateKey key = PrivateKeys.of(block, certificate.getPublicKey());
+            PrivateKey key = PemPrivateKeyParser.of(block, certificate.getPublicKey());
             if (key != null) {
                 return new TlsKeyMaterial(key, chain(certificate, certificates));
             }
@@ -94,7 +94,7 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
             throw new TlsException(file, "key is encrypted and needs a password file");
         }
         try {
-            return PrivateKeys.decrypted(block, password);
+            return PemPrivateKeyParser.decrypted(block, password);
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException(file, "key cannot be decrypted, is the password right? cause=" + e.getMessage(), e);
         }

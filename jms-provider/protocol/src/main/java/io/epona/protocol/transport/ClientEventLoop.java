@@ -71,7 +71,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
 
         @Override
         public Thread newThread(Runnable task) {
-            thread = IsolatedThreads.newThread(task, factory);
+            thread = SharedDaemonThreadFactory.newThread(task, factory);
             return thread;
         }
     }
@@ -89,7 +89,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
         shutdownGracefully(0, END_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         reclaim();
         if (!inEventLoop()) {
-            IsolatedThreads.join(List.of(own.thread), END_TIMEOUT_MS);
+            SharedDaemonThreadFactory.join(List.of(own.thread), END_TIMEOUT_MS);
         }
     }
 
@@ -153,14 +153,14 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
     /** Runs the loop until there is an event, the timeout passes, or the thread is interrupted. */
     public void runBorrowed(long timeoutNs) {
         long startNs = System.nanoTime();
-        boolean isBare = NettyThreadLocals.areNone();
+        boolean isBare = NettyThreadLocalCleaner.areNone();
         borrower = Thread.currentThread();
         borrowerContext.maxWaitNs = Math.min(timeoutNs, MAX_BORROW_NS);
         try {
             ioHandler().run(borrowerContext);
             runAllTasks();
         } finally {
-            NettyThreadLocals.clear(isBare);
+            NettyThreadLocalCleaner.clear(isBare);
             borrower = null;
             lastCallNs = System.nanoTime();
             isFree.set(true);

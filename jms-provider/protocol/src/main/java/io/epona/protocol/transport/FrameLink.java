@@ -7,7 +7,7 @@ import java.util.function.Function;
 /** One end of a logical connection that carries frames. Several may be multiplexed over one socket. */
 public interface FrameLink {
     /**
-     * Sends whole frames and takes ownership of the buffer, which comes from a {@link FrameBuffer}. Event loop only.
+     * Sends whole frames and takes ownership of the buffer, which comes from a {@link OutgoingFrameBuffer}. Event loop only.
      */
     void write(ByteBuf frames);
 

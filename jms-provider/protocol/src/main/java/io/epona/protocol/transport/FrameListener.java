@@ -15,7 +15,7 @@ public interface FrameListener {
     void onFrame(DirectBuffer buffer, int offset, int length);
 
     /** The prefetcher that previews the next frames, or null, which is the usual case. */
-    default CachePrefetcher cachePrefetcher() {
+    default FrameCpuPrefetcher cachePrefetcher() {
         return null;
     }
 

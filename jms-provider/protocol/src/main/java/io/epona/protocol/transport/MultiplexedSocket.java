@@ -3,7 +3,7 @@ package io.epona.protocol.transport;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.tls.CertificateNames;
+import io.epona.protocol.tls.CertificateSubjectNames;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
@@ -44,11 +44,11 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     private final boolean isClient;
 
     private final NioBuffer view = new NioBuffer();
-    private final Int2ObjectHashMap<TcpLink> links = new Int2ObjectHashMap<>();
-    private final List<TcpLink> touched = new ArrayList<>();
+    private final Int2ObjectHashMap<MultiplexedTcpLink> links = new Int2ObjectHashMap<>();
+    private final List<MultiplexedTcpLink> touched = new ArrayList<>();
     private int lastNumber;
     /** The link of the incoming frames; null while they belong to a closed one. */
-    private TcpLink incoming;
+    private MultiplexedTcpLink incoming;
 
     private int pausedCount;
     private volatile long lastReadNs = System.nanoTime();
@@ -59,9 +59,9 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     private final PartialFrame partial;
 
     /** Both null on a socket without budgets, such as a client's. */
-    private final TransportBudgets budgets;
+    private final SocketResourceBudgets budgets;
 
-    private SocketBacklog backlog;
+    private SocketWriteBacklog backlog;
 
     /** Null before the socket is connected, and after a TCP self-connect. */
     private SocketWriter writer;
@@ -71,7 +71,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private volatile Channel channel;
 
-    MultiplexedSocket(boolean isClient, Function<FrameLink, FrameListener> listeners, TransportBudgets budgets) {
+    MultiplexedSocket(boolean isClient, Function<FrameLink, FrameListener> listeners, SocketResourceBudgets budgets) {
         this.isClient = isClient;
         this.listeners = listeners;
         this.budgets = budgets;
@@ -92,15 +92,15 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
             listeners = null;
         }
         if (budgets != null) {
-            backlog = new SocketBacklog(this, channel);
+            backlog = new SocketWriteBacklog(this, channel);
             budgets.outbound().add(backlog);
             budgets.sockets().onAccepted(this);
         }
         super.channelActive(context);
     }
 
-    private TcpLink add(int number, Function<FrameLink, FrameListener> ofLink) {
-        TcpLink link = new TcpLink(this, number, ofLink);
+    private MultiplexedTcpLink add(int number, Function<FrameLink, FrameListener> ofLink) {
+        MultiplexedTcpLink link = new MultiplexedTcpLink(this, number, ofLink);
         if (link.isOpen() || isEnding) {
             links.put(number, link);
         }
@@ -197,7 +197,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     /** @return the index up to which frames have been previewed */
     private int lookAhead(ByteBuf in, int start) {
-        CachePrefetcher prefetcher = incoming == null || !incoming.isOpen() ? null : incoming.cachePrefetcher();
+        FrameCpuPrefetcher prefetcher = incoming == null || !incoming.isOpen() ? null : incoming.cachePrefetcher();
         if (prefetcher == null) {
             return in.writerIndex();
         }
@@ -221,7 +221,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private void onFrame(ByteBuf in, int offset, int length) {
         // The frame may make its receiver end the link.
-        TcpLink link = incoming;
+        MultiplexedTcpLink link = incoming;
         if (link != null && link.isOpen()) {
             ByteBuffer memory = in.internalNioBuffer(offset, length);
             view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), length);
@@ -233,7 +233,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private void onMark(int mark) {
         int number = mark & ~SocketWriter.ENDS;
-        TcpLink link = links.get(number);
+        MultiplexedTcpLink link = links.get(number);
         if ((mark & SocketWriter.ENDS) != 0) {
             onEnded(link);
         } else if (link == null && number > lastNumber) {
@@ -243,7 +243,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         }
     }
 
-    private void onEnded(TcpLink link) {
+    private void onEnded(MultiplexedTcpLink link) {
         if (link != null) {
             link.end();
             remove(link);
@@ -251,7 +251,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         }
     }
 
-    private void remove(TcpLink link) {
+    private void remove(MultiplexedTcpLink link) {
         links.remove(link.number());
         if (incoming == link) {
             incoming = null;
@@ -282,7 +282,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private void reject(int length, int allowed) {
         boolean isHandshake = allowed <= Protocol.MAX_HANDSHAKE_FRAME_LENGTH;
-        if (isHandshake && TlsRecords.isClientHello(length)) {
+        if (isHandshake && TlsRecordRecognizer.isClientHello(length)) {
             reject(ErrorCode.NOT_EPONA, "this port speaks no TLS: connect with epona://");
         } else {
             ErrorCode code = length > allowed && !isHandshake ? ErrorCode.FRAME_TOO_LONG : ErrorCode.MALFORMED_FRAME;
@@ -319,7 +319,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         try {
             return tls == null
                     ? List.of()
-                    : CertificateNames.of(
+                    : CertificateSubjectNames.of(
                             (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
             // The peer presented no certificate.
@@ -337,7 +337,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private void failTls(Throwable cause) {
         if (!isEnding) {
-            reject(ErrorCode.TLS_FAILED, TlsRecords.failure(cause));
+            reject(ErrorCode.TLS_FAILED, TlsRecordRecognizer.failure(cause));
         }
     }
 
@@ -356,7 +356,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        List.copyOf(links.values()).forEach(TcpLink::onWritabilityChanged);
+        List.copyOf(links.values()).forEach(MultiplexedTcpLink::onWritabilityChanged);
     }
 
     @Override
@@ -368,9 +368,9 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
             budgets.sockets().onClosed(this);
         }
         isEnding = true;
-        List<TcpLink> last = List.copyOf(links.values());
+        List<MultiplexedTcpLink> last = List.copyOf(links.values());
         links.clear();
-        last.forEach(TcpLink::onClosed);
+        last.forEach(MultiplexedTcpLink::onClosed);
     }
 
     @Override
@@ -387,11 +387,11 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         context.close();
     }
 
-    void write(TcpLink link, ByteBuf frames) {
+    void write(MultiplexedTcpLink link, ByteBuf frames) {
         writer.write(link.number(), frames);
     }
 
-    boolean tryWriteDirectly(TcpLink link, ByteBuf frames) {
+    boolean tryWriteDirectly(MultiplexedTcpLink link, ByteBuf frames) {
         return writer.tryWriteDirectly(link.number(), frames);
     }
 
@@ -406,7 +406,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         channel.config().setAutoRead(pausedCount == 0);
     }
 
-    void close(TcpLink link) {
+    void close(MultiplexedTcpLink link) {
         if (channel.eventLoop().inEventLoop()) {
             closeNow(link);
         } else {
@@ -414,7 +414,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         }
     }
 
-    private void closeNow(TcpLink link) {
+    private void closeNow(MultiplexedTcpLink link) {
         if (!link.isOpen()) {
             return;
         }

@@ -16,7 +16,7 @@ final class PartialFrame {
 
     private final Source socket;
     /** Null on a socket without a budget. */
-    private final InboundBudget budget;
+    private final InboundFrameMemoryBudget budget;
 
     /** Null between frames. */
     private ByteBuf bytes;
@@ -37,7 +37,7 @@ final class PartialFrame {
         void evict(String reason);
     }
 
-    PartialFrame(Source socket, InboundBudget budget) {
+    PartialFrame(Source socket, InboundFrameMemoryBudget budget) {
         this.socket = socket;
         this.budget = budget;
     }

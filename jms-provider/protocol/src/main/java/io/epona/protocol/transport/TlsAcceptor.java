@@ -26,7 +26,7 @@ public final class TlsAcceptor implements AutoCloseable {
                 IDLE_S,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> IsolatedThreads.newThread(task, threadName));
+                task -> SharedDaemonThreadFactory.newThread(task, threadName));
         threads.allowCoreThreadTimeOut(true);
     }
 

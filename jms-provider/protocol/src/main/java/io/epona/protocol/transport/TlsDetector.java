@@ -29,9 +29,9 @@ final class TlsDetector extends ByteToMessageDecoder {
             if (in.readableBytes() > MAX_FIRST_LENGTH) {
                 context.close();
             }
-        } else if (in.readableBytes() >= TlsRecords.MARK_LENGTH) {
+        } else if (in.readableBytes() >= TlsRecordRecognizer.MARK_LENGTH) {
             isDecided = true;
-            if (TlsRecords.isClientHello(in.getUnsignedMediumLE(in.readerIndex()))) {
+            if (TlsRecordRecognizer.isClientHello(in.getUnsignedMediumLE(in.readerIndex()))) {
                 acceptor.execute(() -> makeEngine(context));
             } else {
                 socket.reject(ErrorCode.TLS_FAILED, "this port speaks TLS: connect with epona+tls://");

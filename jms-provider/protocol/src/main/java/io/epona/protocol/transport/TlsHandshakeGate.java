@@ -40,7 +40,7 @@ final class TlsHandshakeGate extends ChannelInboundHandlerAdapter {
     }
 
     private void fail(ChannelHandlerContext context, Throwable cause) {
-        outcome.tryFailure(new SSLException(TlsRecords.failure(cause), cause));
+        outcome.tryFailure(new SSLException(TlsRecordRecognizer.failure(cause), cause));
         context.close();
     }
 }

@@ -51,7 +51,7 @@ public final class Transports {
      *
      * @param budgets for the links that it accepts; null for none
      */
-    public record Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners, TransportBudgets budgets) {
+    public record Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners, SocketResourceBudgets budgets) {
         /** Without budgets. */
         public Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners) {
             this(loop, listeners, null);
@@ -144,12 +144,12 @@ public final class Transports {
                 // Checking certificates takes long, and all connections of the process share the event loop.
                 SslHandler tls = new SslHandler(
                         engine,
-                        task -> IsolatedThreads.newThread(task, "epona-client-tls")
+                        task -> SharedDaemonThreadFactory.newThread(task, "epona-client-tls")
                                 .start());
                 tls.setHandshakeTimeoutMillis(timeoutMs);
                 channel.pipeline()
                         .addLast(
-                                new TlsResponseCheck(),
+                                new NonTlsServerDetector(),
                                 tls,
                                 new TlsHandshakeGate(
                                         tls,
@@ -215,7 +215,7 @@ public final class Transports {
             return endpoint.loop()
                     .newFailedFuture(new ConnectException("no broker of this name in this JVM: vm://" + name));
         }
-        VmLink.connect(name, accepting, endpoint);
+        InJvmFrameLink.connect(name, accepting, endpoint);
         return endpoint.loop().newSucceededFuture(null);
     }
 

@@ -117,7 +117,7 @@ class ScramTest {
 
     @Test
     void shouldChallengeAnUnknownUserDeterministically() throws ScramException {
-        ScramDecoys decoys = new ScramDecoys(4096);
+        ScramUnknownUserDecoys decoys = new ScramUnknownUserDecoys(4096);
         assertEquals(decoys.of("nobody").text(), decoys.of("nobody").text());
         assertNotEquals(decoys.of("nobody").text(), decoys.of("somebody").text());
         ScramClient client = new ScramClient("nobody");

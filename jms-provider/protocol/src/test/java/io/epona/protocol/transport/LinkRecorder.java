@@ -72,7 +72,7 @@ final class LinkRecorder implements FrameListener {
     }
 
     void write(byte[]... sent) throws InterruptedException {
-        FrameBuffer buffer = fill(sent);
+        OutgoingFrameBuffer buffer = fill(sent);
         write(buffer);
         assertTrue(buffer.isEmpty());
         assertEquals(0, buffer.length());
@@ -80,20 +80,20 @@ final class LinkRecorder implements FrameListener {
 
     /** Writes on this thread if possible. */
     void writeHere(byte[]... sent) throws InterruptedException {
-        FrameBuffer buffer = fill(sent);
+        OutgoingFrameBuffer buffer = fill(sent);
         if (!buffer.tryWriteDirectly(link())) {
             write(buffer);
         }
         assertEquals(0, buffer.length());
     }
 
-    private void write(FrameBuffer buffer) throws InterruptedException {
+    private void write(OutgoingFrameBuffer buffer) throws InterruptedException {
         FrameLink target = link();
         loop.submit(() -> buffer.writeTo(target)).sync();
     }
 
-    private static FrameBuffer fill(byte[]... frames) {
-        FrameBuffer buffer = new FrameBuffer();
+    private static OutgoingFrameBuffer fill(byte[]... frames) {
+        OutgoingFrameBuffer buffer = new OutgoingFrameBuffer();
         for (byte[] frame : frames) {
             MutableDirectBuffer memory = buffer.begin(frame.length);
             memory.putBytes(buffer.offset(), frame);

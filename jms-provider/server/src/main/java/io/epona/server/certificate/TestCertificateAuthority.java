@@ -46,7 +46,7 @@ final class TestCertificateAuthority {
         if (!Files.exists(authority.store)) {
             authority.withTemporaryStore(draft -> {
                 String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
-                Keytool.generateKeyPair(draft, NAME, "CN=Epona test authority", AUTHORITY_DAYS, options);
+                KeytoolRunner.generateKeyPair(draft, NAME, "CN=Epona test authority", AUTHORITY_DAYS, options);
                 return install(draft, authority.store, OWNER_ONLY);
             });
         }
@@ -85,13 +85,13 @@ final class TestCertificateAuthority {
         signed.addAll(List.of(options));
         return withTemporaryStore(draft -> {
             Files.copy(store, draft);
-            Keytool.generateKeyPair(draft, ISSUED, subject, days, signed.toArray(new String[0]));
+            KeytoolRunner.generateKeyPair(draft, ISSUED, subject, days, signed.toArray(new String[0]));
             KeyStore keys = open(draft);
             StringBuilder text = new StringBuilder();
             for (Certificate each : keys.getCertificateChain(ISSUED)) {
                 text.append(pem("CERTIFICATE", each.getEncoded()));
             }
-            byte[] key = keys.getKey(ISSUED, Keytool.PASSWORD.toCharArray()).getEncoded();
+            byte[] key = keys.getKey(ISSUED, KeytoolRunner.PASSWORD.toCharArray()).getEncoded();
             return write(file, text + pem("PRIVATE KEY", key), OWNER_ONLY);
         });
     }
@@ -116,7 +116,7 @@ final class TestCertificateAuthority {
     private static KeyStore open(Path file) throws IOException, GeneralSecurityException {
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(file)) {
-            keys.load(in, Keytool.PASSWORD.toCharArray());
+            keys.load(in, KeytoolRunner.PASSWORD.toCharArray());
         }
         return keys;
     }

@@ -17,7 +17,7 @@ import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.transaction.TxCommand;
 import io.epona.server.user.UsersCommand;
@@ -50,15 +50,15 @@ import picocli.CommandLine.Spec;
             "2:usage error",
             "3:the broker could not start; see standard error"
         })
-public final class EponaCli implements Runnable, StandardStreams.Owner {
+public final class EponaCli implements Runnable, CliStandardStreams.Owner {
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
-        COMMANDS.put("run", RunCommand.class);
-        COMMANDS.put("reload", ReloadCommand.class);
+        COMMANDS.put("run", RunBrokerCommand.class);
+        COMMANDS.put("reload", ReloadUsersCommand.class);
         COMMANDS.put("send", SendCommand.class);
         COMMANDS.put("receive", ReceiveCommand.class);
-        COMMANDS.put("demo", DemoCommand.class);
+        COMMANDS.put("demo", FailoverDemoCommand.class);
         COMMANDS.put("status", StatusCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
         COMMANDS.put("destinations", DestinationsCommand.class);
@@ -74,7 +74,7 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
         COMMANDS.put("cluster", ClusterCommand.class);
     }
 
-    private final StandardStreams streams;
+    private final CliStandardStreams streams;
 
     @Spec
     private CommandSpec spec;
@@ -93,7 +93,7 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
             description = "Show the version.")
     private boolean isVersionAsked;
 
-    private EponaCli(StandardStreams streams) {
+    private EponaCli(CliStandardStreams streams) {
         this.streams = streams;
     }
 
@@ -123,11 +123,11 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
 
     /** Runs a command in this process. */
     static int execute(String... arguments) {
-        return commandLine(StandardStreams.ofProcess(), arguments).execute(arguments);
+        return commandLine(CliStandardStreams.ofProcess(), arguments).execute(arguments);
     }
 
     /** The parser for these arguments, ready to execute them. */
-    static CommandLine commandLine(StandardStreams streams, String... arguments) {
+    static CommandLine commandLine(CliStandardStreams streams, String... arguments) {
         CommandLine line = new CommandLine(new EponaCli(streams));
         // Register only the named command: introspecting all of them takes a third of the startup time.
         Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
@@ -142,7 +142,7 @@ public final class EponaCli implements Runnable, StandardStreams.Owner {
     }
 
     @Override
-    public StandardStreams streams() {
+    public CliStandardStreams streams() {
         return streams;
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Parses the common forms of {@code epona run}, such as {@code run --data DIR --port N}, without picocli, whose loading
- * takes a fifth of the startup time. Any other command line, including an invalid one, is left to {@link RunCommand}.
+ * takes a fifth of the startup time. Any other command line, including an invalid one, is left to {@link RunBrokerCommand}.
  */
 final class FastRunArgumentParser {
     private static final Map<String, ConfigKey> SETTINGS = Map.of(
@@ -24,7 +24,7 @@ final class FastRunArgumentParser {
 
     private FastRunArgumentParser() {}
 
-    /** Returns empty if {@link RunCommand} must parse the command line. */
+    /** Returns empty if {@link RunBrokerCommand} must parse the command line. */
     static Optional<BrokerProcessRunner> parse(String... arguments) {
         if (arguments.length == 0 || !arguments[0].equals("run")) {
             return Optional.empty();

@@ -1,8 +1,8 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.server.monitor.ClusterFindings;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.monitor.ClusterHealthFindings;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -36,7 +36,7 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
     private int node;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -67,7 +67,7 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
             } else {
                 out.println("node " + node + (canStop ? " can stop" : " cannot stop without losing the quorum")
                         + ": remaining=" + remaining + " quorum=" + view.quorum());
-                ClusterFindings.in(view).forEach(finding -> out.println(finding.line()));
+                ClusterHealthFindings.in(view).forEach(finding -> out.println(finding.line()));
             }
         }
         return canStop ? CliExitCode.OK : CliExitCode.INCOMPLETE;

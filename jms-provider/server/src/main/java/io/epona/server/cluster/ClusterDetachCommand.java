@@ -1,11 +1,11 @@
 package io.epona.server.cluster;
 
-import io.epona.cluster.NodeDetachment;
+import io.epona.cluster.NodeToStandaloneConverter;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.VerboseCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,7 +42,7 @@ final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
     private Path data;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -52,9 +52,9 @@ final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
     @Override
     public Integer call() throws CommandFailedException {
         log.apply(LogLevel.WARN);
-        NodeDetachment.Result result;
+        NodeToStandaloneConverter.Result result;
         try {
-            result = NodeDetachment.run(data);
+            result = NodeToStandaloneConverter.run(data);
         } catch (IOException | IllegalStateException e) {
             throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }

@@ -3,13 +3,13 @@ package io.epona.server.cluster;
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
 import io.epona.cluster.NodeFormatVersions;
-import io.epona.server.monitor.ClusterFields;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.monitor.ClusterStatusJsonFields;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.text.AlignedTable;
+import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -54,7 +54,7 @@ final class ClusterStatusCommand implements Callable<Integer>, VerboseCommand {
     private Path data;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -73,7 +73,7 @@ final class ClusterStatusCommand implements Callable<Integer>, VerboseCommand {
         ClusterView view = ClusterStatusQuery.read(options);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            out.println(JsonWriter.of(ClusterFields.of(view)));
+            out.println(JsonWriter.of(ClusterStatusJsonFields.of(view)));
         } else {
             ClusterStatusTable.print(view, out);
         }
@@ -111,10 +111,10 @@ final class ClusterStatusCommand implements Callable<Integer>, VerboseCommand {
                 .max(Long::compare);
     }
 
-    private static AlignedTable table(ClusterStatus status, List<Optional<NodeFormatVersions>> formats) {
-        AlignedTable table = status.isOfLeader()
-                ? new AlignedTable("node", "address", "behind", "silent ms", "supports")
-                : new AlignedTable("node", "address", "supports");
+    private static CliTextTable table(ClusterStatus status, List<Optional<NodeFormatVersions>> formats) {
+        CliTextTable table = status.isOfLeader()
+                ? new CliTextTable("node", "address", "behind", "silent ms", "supports")
+                : new CliTextTable("node", "address", "supports");
         for (ClusterStatus.Member member : status.members()) {
             String supported = formats.get(member.number())
                     .map(format -> Integer.toString(format.supported()))

@@ -3,7 +3,7 @@ package io.epona.server.cluster;
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterReportReader;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
@@ -14,7 +14,7 @@ final class ClusterStatusQuery {
     private ClusterStatusQuery() {}
 
     /** Opens a connection for this request only. */
-    static ClusterView read(AdminOptions options) throws CommandFailedException, JMSException, IOException {
+    static ClusterView read(AdminCommandOptions options) throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connect()) {
             return read(admin);
         }

@@ -1,9 +1,9 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.server.monitor.ClusterFields;
-import io.epona.server.monitor.ClusterFindings;
-import io.epona.server.text.AlignedTable;
+import io.epona.server.monitor.ClusterStatusJsonFields;
+import io.epona.server.monitor.ClusterHealthFindings;
+import io.epona.server.text.CliTextTable;
 import java.io.PrintWriter;
 
 /** Prints the status of a cluster as a table. */
@@ -13,7 +13,7 @@ final class ClusterStatusTable {
     static void print(ClusterView view, PrintWriter out) {
         out.println(
                 view.leader().map(leader -> "node " + leader.node() + " leads").orElse("no node leads"));
-        AlignedTable table = new AlignedTable("node", "address", "behind", "silent ms", "supports", "role", "term");
+        CliTextTable table = new CliTextTable("node", "address", "behind", "silent ms", "supports", "role", "term");
         for (ClusterView.Member member : view.members()) {
             int supported = member.supportedEffectsVersion();
             table.add(
@@ -26,8 +26,8 @@ final class ClusterStatusTable {
                     member.term() < 0 ? "unknown" : member.term());
         }
         table.print(out);
-        ClusterFields.activeEffectsVersion(view)
+        ClusterStatusJsonFields.activeEffectsVersion(view)
                 .ifPresent(version -> out.println("effects version " + version + " is active"));
-        ClusterFindings.in(view).forEach(finding -> out.println(finding.line()));
+        ClusterHealthFindings.in(view).forEach(finding -> out.println(finding.line()));
     }
 }

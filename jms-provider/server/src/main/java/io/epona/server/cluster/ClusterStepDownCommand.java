@@ -3,7 +3,7 @@ package io.epona.server.cluster;
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterReportReader;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -44,10 +44,10 @@ final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand 
             names = "--timeout",
             paramLabel = "MS",
             description = "How long to wait for the next leader, in milliseconds (default: ${DEFAULT-VALUE}).")
-    private int timeoutMs = LeadershipTransfer.TIMEOUT_MS;
+    private int timeoutMs = LeadershipTransferResult.TIMEOUT_MS;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -67,7 +67,7 @@ final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand 
             former = ClusterStatusQuery.read(admin).self();
             admin.stepDown(former.term());
         }
-        LeadershipTransfer succession = LeadershipTransfer.await(
+        LeadershipTransferResult succession = LeadershipTransferResult.await(
                         former, () -> poll(password), Duration.ofMillis(timeoutMs))
                 .orElseThrow(() -> new CommandFailedException(
                         CliExitCode.INCOMPLETE,

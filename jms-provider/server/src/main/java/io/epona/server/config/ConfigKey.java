@@ -4,7 +4,7 @@ import io.epona.protocol.Protocol;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The keys of a broker's configuration. Per-destination keys are in {@link DestinationKey}. */
+/** The keys of a broker's configuration. Per-destination keys are in {@link DestinationConfigKey}. */
 public enum ConfigKey {
     /** Address. */
     HOST("host", "127.0.0.1", ConfigValueRule.text(), "host name or address to listen on"),

@@ -23,7 +23,7 @@ public final class ServerConfiguration {
 
     private final Map<ConfigKey, Value> values = new EnumMap<>(ConfigKey.class);
     /** Destination settings by pattern, in order of first appearance in the file. */
-    private final Map<String, Map<DestinationKey, Value>> rules = new LinkedHashMap<>();
+    private final Map<String, Map<DestinationConfigKey, Value>> rules = new LinkedHashMap<>();
 
     private record Value(String text, String origin) {}
 
@@ -69,13 +69,13 @@ public final class ServerConfiguration {
             throw unknown(entry, Arrays.stream(ConfigKey.values()).map(ConfigKey::key));
         }
         String pattern = entry.key().substring(DESTINATIONS.length(), lastDot);
-        Optional<DestinationKey> key = DestinationKey.named(entry.key().substring(lastDot + 1));
+        Optional<DestinationConfigKey> key = DestinationConfigKey.named(entry.key().substring(lastDot + 1));
         if (key.isEmpty()) {
             String prefix = DESTINATIONS + pattern + ".";
-            throw unknown(entry, Arrays.stream(DestinationKey.values()).map(each -> prefix + each.key()));
+            throw unknown(entry, Arrays.stream(DestinationConfigKey.values()).map(each -> prefix + each.key()));
         }
         Value value = checked(entry.key(), entry.value(), key.get().rule(), entry.where());
-        rules.computeIfAbsent(pattern, each -> new EnumMap<>(DestinationKey.class))
+        rules.computeIfAbsent(pattern, each -> new EnumMap<>(DestinationConfigKey.class))
                 .put(key.get(), value);
     }
 
@@ -149,17 +149,17 @@ public final class ServerConfiguration {
     /** Returns the settings of queues and topics. */
     public DestinationSettings destinations() {
         DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(flag(ConfigKey.AUTO_CREATE));
-        for (Map.Entry<String, Map<DestinationKey, Value>> rule : rules.entrySet()) {
-            BiFunction<DestinationKey, String, String> values = (key, defaultText) -> {
+        for (Map.Entry<String, Map<DestinationConfigKey, Value>> rule : rules.entrySet()) {
+            BiFunction<DestinationConfigKey, String, String> values = (key, defaultText) -> {
                 Value value = rule.getValue().get(key);
                 return value == null ? defaultText : value.text();
             };
             settings = settings.with(
                     rule.getKey(),
-                    DestinationKey.policy(values),
-                    DestinationKey.limits(values),
-                    DestinationKey.retention(values),
-                    DestinationKey.tracking(values));
+                    DestinationConfigKey.policy(values),
+                    DestinationConfigKey.limits(values),
+                    DestinationConfigKey.retention(values),
+                    DestinationConfigKey.tracking(values));
         }
         return settings;
     }

@@ -1,7 +1,7 @@
 package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -26,7 +26,7 @@ final class ConnectionsListCommand implements Callable<Integer>, VerboseCommand 
     };
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -36,7 +36,7 @@ final class ConnectionsListCommand implements Callable<Integer>, VerboseCommand 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        ReportPrinter table = new ReportPrinter(
+        CliReportPrinter table = new CliReportPrinter(
                 "connections",
                 "",
                 HEADINGS,

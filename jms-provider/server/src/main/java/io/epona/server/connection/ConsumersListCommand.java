@@ -1,7 +1,7 @@
 package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -44,7 +44,7 @@ final class ConsumersListCommand implements Callable<Integer>, VerboseCommand {
     private String destination;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -55,9 +55,9 @@ final class ConsumersListCommand implements Callable<Integer>, VerboseCommand {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
         if (!destination.isEmpty()) {
-            AdminOptions.requireName(destination);
+            AdminCommandOptions.requireName(destination);
         }
-        ReportPrinter table = new ReportPrinter(
+        CliReportPrinter table = new CliReportPrinter(
                 "consumers",
                 destination,
                 HEADINGS,

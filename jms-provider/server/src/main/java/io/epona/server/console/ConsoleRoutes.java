@@ -1,7 +1,7 @@
 package io.epona.server.console;
 
 import io.epona.server.http.HttpRoute;
-import io.epona.server.http.HttpWorkload;
+import io.epona.server.http.HttpRouteCategory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,15 +13,15 @@ public final class ConsoleRoutes {
 
     /** Returns all routes. A route uses POST if and only if it changes something. */
     public static List<HttpRoute> routes() {
-        BrokerApi broker = new BrokerApi();
-        ClusterApi cluster = new ClusterApi();
-        DestinationApi destinations = new DestinationApi();
-        MessageApi messages = new MessageApi();
-        SchedulingApi time = new SchedulingApi();
-        MessageSearchApi search = new MessageSearchApi();
-        TransactionApi transactions = new TransactionApi();
+        ConsoleBrokerApi broker = new ConsoleBrokerApi();
+        ConsoleClusterApi cluster = new ConsoleClusterApi();
+        ConsoleDestinationApi destinations = new ConsoleDestinationApi();
+        ConsoleMessageApi messages = new ConsoleMessageApi();
+        ConsoleSchedulingApi time = new ConsoleSchedulingApi();
+        ConsoleMessageSearchApi search = new ConsoleMessageSearchApi();
+        ConsoleXaTransactionApi transactions = new ConsoleXaTransactionApi();
         List<HttpRoute> routes = new ArrayList<>(ConsoleStaticFile.routes());
-        routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpWorkload.DESTINATIONS));
+        routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpRouteCategory.DESTINATIONS));
         routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
         routes.add(HttpRoute.post("/api/cluster/step-down", cluster::stepDown));
         routes.add(new HttpRoute(GET, "/api/syncs", broker::syncs));
@@ -30,20 +30,20 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/connections", broker::connections));
         routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
         routes.add(new HttpRoute(GET, "/api/consumers", broker::consumers));
-        routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpWorkload.DESTINATIONS));
+        routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));
         routes.add(new HttpRoute(GET, "/api/subscriptions", destinations::subscriptions));
         routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));
         routes.add(HttpRoute.post("/api/destinations/delete", destinations::delete, "destination", "force"));
         routes.add(HttpRoute.post("/api/destinations/pause", destinations::pause, "destination", "who", "reason"));
         routes.add(HttpRoute.post("/api/destinations/resume", destinations::resume, "destination"));
         routes.add(HttpRoute.post("/api/destinations/set", destinations::set, "destination", "property", "value"));
-        routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpWorkload.BROWSE));
+        routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpRouteCategory.BROWSE));
         routes.add(
                 HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
         routes.add(HttpRoute.post("/api/messages/purge", messages::purge, "queue", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/move", messages::move, "queue", "target", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/return", messages::sendBack, "queue", "selector", "id")
-                .on(HttpWorkload.BROWSE));
+                .on(HttpRouteCategory.BROWSE));
         routes.add(new HttpRoute(GET, "/api/messages/find", search::find));
         routes.add(new HttpRoute(GET, "/api/messages/trace", search::trace));
         routes.add(new HttpRoute(GET, "/api/messages/delayed", time::delayed));

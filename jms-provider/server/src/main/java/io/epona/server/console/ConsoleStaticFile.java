@@ -1,6 +1,6 @@
 package io.epona.server.console;
 
-import io.epona.server.http.HandlerResponse;
+import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpRoute;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,9 +35,9 @@ record ConsoleStaticFile(String path, String name, String type) {
         return new ConsoleStaticFile(otherPath, name, type);
     }
 
-    HandlerResponse answer() throws IOException {
+    HttpHandlerResponse answer() throws IOException {
         try (InputStream in = ConsoleStaticFile.class.getResourceAsStream(name)) {
-            return new HandlerResponse(OK, type, in.readAllBytes(), Map.of());
+            return new HttpHandlerResponse(OK, type, in.readAllBytes(), Map.of());
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class DestinationsCreateCommand implements Callable<Integer>, VerboseComma
     private List<String> properties = List.of();
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -48,15 +48,15 @@ final class DestinationsCreateCommand implements Callable<Integer>, VerboseComma
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
         for (String destination : destinations) {
-            AdminOptions.requireName(destination);
+            AdminCommandOptions.requireName(destination);
         }
-        Map<String, String> changes = PropertyArguments.parse(properties);
+        Map<String, String> changes = DestinationPropertyArguments.parse(properties);
         try (EponaAdmin admin = options.connect()) {
             for (String destination : destinations) {
-                String name = AdminOptions.requireName(destination);
+                String name = AdminCommandOptions.requireName(destination);
                 if (!changes.isEmpty()) {
-                    PropertyArguments.set(admin, destination, true, changes);
-                } else if (DestinationUris.isTopic(destination)) {
+                    DestinationPropertyArguments.set(admin, destination, true, changes);
+                } else if (DestinationUriParser.isTopic(destination)) {
                     admin.createTopic(name);
                 } else {
                     admin.createQueue(name);

@@ -1,11 +1,11 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
@@ -44,7 +44,7 @@ final class DestinationsDeleteCommand implements Callable<Integer>, VerboseComma
     private boolean isForced;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -54,10 +54,10 @@ final class DestinationsDeleteCommand implements Callable<Integer>, VerboseComma
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        String name = AdminOptions.requireName(destination);
+        String name = AdminCommandOptions.requireName(destination);
         PrintWriter out = spec.commandLine().getOut();
         try (EponaAdmin admin = options.connect()) {
-            long dropped = DestinationUris.isTopic(destination)
+            long dropped = DestinationUriParser.isTopic(destination)
                     ? admin.deleteTopic(name, isForced)
                     : admin.deleteQueue(name, isForced);
             Map<String, Object> fields = new LinkedHashMap<>();

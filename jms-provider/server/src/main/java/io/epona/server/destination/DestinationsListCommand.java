@@ -1,12 +1,12 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.text.AlignedTable;
+import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class DestinationsListCommand implements Callable<Integer>, VerboseCommand
     private String pattern;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -48,7 +48,7 @@ final class DestinationsListCommand implements Callable<Integer>, VerboseCommand
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
-                admin.forEachDestination(pattern, info -> out.println(JsonWriter.of(DestinationFields.of(info))));
+                admin.forEachDestination(pattern, info -> out.println(JsonWriter.of(DestinationDisplayFields.of(info))));
             } else {
                 printTable(admin, out);
             }
@@ -66,10 +66,10 @@ final class DestinationsListCommand implements Callable<Integer>, VerboseCommand
         if (isAnyPaused[0]) {
             headings.add("PAUSED");
         }
-        AlignedTable table = new AlignedTable(headings.toArray(new String[0]));
+        CliTextTable table = new CliTextTable(headings.toArray(new String[0]));
         admin.forEachDestination(pattern, info -> {
             List<Object> row = new ArrayList<>(List.of(
-                    DestinationFields.uri(info),
+                    DestinationDisplayFields.uri(info),
                     info.messages(),
                     info.inFlight(),
                     info.delayed(),

@@ -2,11 +2,11 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class DestinationsPauseCommand implements Callable<Integer>, VerboseComman
     private String reason;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -55,13 +55,13 @@ final class DestinationsPauseCommand implements Callable<Integer>, VerboseComman
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        String name = AdminOptions.requireName(destination);
+        String name = AdminCommandOptions.requireName(destination);
         Paused who = Paused.BOTH;
         if (isForSenders != isForReceivers) {
             who = isForSenders ? Paused.SENDERS : Paused.RECEIVERS;
         }
         try (EponaAdmin admin = options.connect()) {
-            if (DestinationUris.isTopic(destination)) {
+            if (DestinationUriParser.isTopic(destination)) {
                 admin.pauseTopic(name, who, reason);
             } else {
                 admin.pauseQueue(name, who, reason);

@@ -1,11 +1,11 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class DestinationsResumeCommand implements Callable<Integer>, VerboseComma
     private String destination;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -37,9 +37,9 @@ final class DestinationsResumeCommand implements Callable<Integer>, VerboseComma
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        String name = AdminOptions.requireName(destination);
+        String name = AdminCommandOptions.requireName(destination);
         try (EponaAdmin admin = options.connect()) {
-            if (DestinationUris.isTopic(destination)) {
+            if (DestinationUriParser.isTopic(destination)) {
                 admin.resumeTopic(name);
             } else {
                 admin.resumeQueue(name);

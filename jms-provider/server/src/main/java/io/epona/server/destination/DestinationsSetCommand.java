@@ -1,7 +1,7 @@
 package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -45,7 +45,7 @@ final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand 
     private List<String> keys = List.of();
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -55,8 +55,8 @@ final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        AdminOptions.requireName(destination);
-        Map<String, String> changes = PropertyArguments.parse(properties);
+        AdminCommandOptions.requireName(destination);
+        Map<String, String> changes = DestinationPropertyArguments.parse(properties);
         for (String key : keys) {
             if (changes.containsKey(key)) {
                 throw new CommandFailedException(CliExitCode.USAGE, "property is set and unset: key=" + key, null);
@@ -68,7 +68,7 @@ final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand 
                     CliExitCode.USAGE, "nothing to change: key=value or --unset is needed", null);
         }
         try (EponaAdmin admin = options.connect()) {
-            PropertyArguments.set(admin, destination, false, changes);
+            DestinationPropertyArguments.set(admin, destination, false, changes);
         }
         return CliExitCode.OK;
     }

@@ -4,11 +4,11 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.protocol.ErrorCode;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
@@ -37,7 +37,7 @@ final class DestinationsStatsCommand implements Callable<Integer>, VerboseComman
     private String destination;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -47,20 +47,20 @@ final class DestinationsStatsCommand implements Callable<Integer>, VerboseComman
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        String name = AdminOptions.requireName(destination);
+        String name = AdminCommandOptions.requireName(destination);
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
-            boolean isTopic = DestinationUris.isTopic(destination);
+            boolean isTopic = DestinationUriParser.isTopic(destination);
             DestinationInfo info = isTopic ? admin.topic(name) : admin.queue(name);
             if (info == null) {
                 throw new CommandFailedException(
                         CliExitCode.FAILED, "no such destination: destination=" + destination, null);
             }
             List<SubscriptionInfo> subscriptions = isTopic ? admin.subscriptions(name) : List.of();
-            Map<String, Object> fields = DestinationFields.of(info);
+            Map<String, Object> fields = DestinationDisplayFields.of(info);
             addLimits(admin, fields);
             print(out, fields);
-            subscriptions.forEach(subscription -> print(out, DestinationFields.of(subscription)));
+            subscriptions.forEach(subscription -> print(out, DestinationDisplayFields.of(subscription)));
         }
         return CliExitCode.OK;
     }
@@ -87,6 +87,6 @@ final class DestinationsStatsCommand implements Callable<Integer>, VerboseComman
     }
 
     private void print(PrintWriter out, Map<String, Object> fields) {
-        out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(DestinationFields.flatten(fields)));
+        out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(DestinationDisplayFields.flatten(fields)));
     }
 }

@@ -10,9 +10,9 @@ import io.epona.server.journal.JournalHealth;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
-import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.text.AlignedTable;
+import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,7 +77,7 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
     private boolean isJson;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     private final DoctorReport report = new DoctorReport();
 
@@ -116,19 +116,19 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
                     Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
             Path journal = directory.resolve(JOURNAL);
             broker = BrokerPidLookup.pid(journal);
-            DiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
+            DoctorDiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
             if (Files.isDirectory(journal) && !isQuick) {
                 examine(journal, now);
             }
         }
         report.addFact("brokerPid", broker.orElse(null));
-        new SystemCheck(Path.of("/"), broker.map(String::valueOf).orElse("self"), report)
+        new DoctorSystemCheck(Path.of("/"), broker.map(String::valueOf).orElse("self"), report)
                 .run(
                         configuration.integer(ConfigKey.MAX_CONNECTIONS),
                         Runtime.getRuntime().maxMemory());
-        new SettingsCheck(configuration, report).run(broker.isPresent(), now);
+        new DoctorSettingsCheck(configuration, report).run(broker.isPresent(), now);
         if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
-            new ClusterCheck(Path.of("/"), report).run(configuration, now);
+            new DoctorClusterCheck(Path.of("/"), report).run(configuration, now);
         }
     }
 
@@ -167,7 +167,7 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
                     report.findings().stream().map(finding -> finding.fields()).toList());
             out.println(JsonWriter.of(fields));
         } else {
-            AlignedTable table = new AlignedTable("SEEN", "");
+            CliTextTable table = new CliTextTable("SEEN", "");
             report.facts().forEach(table::add);
             table.lines().forEach(out::println);
             report.findings().forEach(finding -> out.println(finding.line()));

@@ -101,21 +101,21 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
                     .execute(() ->
                             run(context, response, () -> pages.respond(request, call.hasBody(), address, response)));
         } catch (RejectedExecutionException e) {
-            reject(context, response, HandlerResponse.error(HttpException.UNAVAILABLE, "too many concurrent requests"));
+            reject(context, response, HttpHandlerResponse.error(HttpException.UNAVAILABLE, "too many concurrent requests"));
             return;
         }
         // Set last: if anything above throws, the idle timeout still closes the socket.
         state = State.WORKING;
     }
 
-    private static HandlerResponse malformed(Throwable cause) {
+    private static HttpHandlerResponse malformed(Throwable cause) {
         int status = cause instanceof TooLongHttpLineException
                 ? HttpException.URI_TOO_LONG
                 : cause instanceof TooLongFrameException ? HttpException.HEADERS_TOO_LONG : HttpException.BAD_REQUEST;
-        return HandlerResponse.error(status, "malformed request: " + cause.getMessage());
+        return HttpHandlerResponse.error(status, "malformed request: " + cause.getMessage());
     }
 
-    private void reject(ChannelHandlerContext context, HttpResponseWriter response, HandlerResponse error) {
+    private void reject(ChannelHandlerContext context, HttpResponseWriter response, HttpHandlerResponse error) {
         state = State.WORKING;
         run(context, response, () -> response.send(error));
     }

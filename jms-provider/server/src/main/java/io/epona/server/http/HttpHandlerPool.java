@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads of one {@link HttpWorkload}, and its budgets for responses that wait for their clients. Thread-safe.
+ * The threads of one {@link HttpRouteCategory}, and its budgets for responses that wait for their clients. Thread-safe.
  *
  * @param streams a permit for each streamed response, which blocks a thread while its client is slow
  * @param bufferedBytes a permit for each byte of a complete response that the socket has not accepted yet
  */
-record HttpHandlerPool(HttpWorkload workload, ThreadPoolExecutor threads, Semaphore streams, Semaphore bufferedBytes) {
+record HttpHandlerPool(HttpRouteCategory workload, ThreadPoolExecutor threads, Semaphore streams, Semaphore bufferedBytes) {
     private static final int QUEUE_LIMIT = 256;
     private static final int BUFFERED_LIMIT = 8 << 20;
     private static final int THREAD_IDLE_S = 10;
 
-    static HttpHandlerPool of(HttpWorkload workload) {
+    static HttpHandlerPool of(HttpRouteCategory workload) {
         String name = "epona-http-" + workload.name().toLowerCase(Locale.ROOT) + "-";
         AtomicInteger count = new AtomicInteger();
         int size = workload.threads();

@@ -7,5 +7,5 @@ import java.io.IOException;
 @FunctionalInterface
 public interface HttpRequestHandler {
     /** @throws JMSException if the broker rejects the request; the router turns it into an error response */
-    HandlerResponse handle(HandlerRequest request) throws HttpException, JMSException, IOException;
+    HttpHandlerResponse handle(HttpHandlerRequest request) throws HttpException, JMSException, IOException;
 }

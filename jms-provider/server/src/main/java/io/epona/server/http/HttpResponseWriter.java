@@ -79,7 +79,7 @@ final class HttpResponseWriter extends OutputStream {
      *
      * @throws CancelledException if the pool has no budget for it, or the client is gone or too slow
      */
-    void send(HandlerResponse answer) throws IOException, JMSException {
+    void send(HttpHandlerResponse answer) throws IOException, JMSException {
         head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
         HEADERS.forEach(head.headers()::set);
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());

@@ -10,22 +10,22 @@ import java.util.List;
  * @param parameters the accepted query parameters; not used for GET, which ignores unknown ones
  */
 public record HttpRoute(
-        String method, String path, HttpRequestHandler handler, HttpWorkload workload, List<String> parameters) {
+        String method, String path, HttpRequestHandler handler, HttpRouteCategory workload, List<String> parameters) {
     public HttpRoute(String method, String path, HttpRequestHandler handler) {
-        this(method, path, handler, HttpWorkload.GENERAL);
+        this(method, path, handler, HttpRouteCategory.GENERAL);
     }
 
-    public HttpRoute(String method, String path, HttpRequestHandler handler, HttpWorkload workload) {
+    public HttpRoute(String method, String path, HttpRequestHandler handler, HttpRouteCategory workload) {
         this(method, path, handler, workload, List.of());
     }
 
     /** A route that changes something. Its handler runs only if the request has no other parameters than these. */
     public static HttpRoute post(String path, HttpRequestHandler handler, String... parameters) {
-        return new HttpRoute("POST", path, handler, HttpWorkload.GENERAL, List.of(parameters));
+        return new HttpRoute("POST", path, handler, HttpRouteCategory.GENERAL, List.of(parameters));
     }
 
     /** Returns this route with a different thread pool. */
-    public HttpRoute on(HttpWorkload other) {
+    public HttpRoute on(HttpRouteCategory other) {
         return new HttpRoute(method, path, handler, other, parameters);
     }
 

@@ -18,29 +18,29 @@ final class HttpRouter implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpRouter.class);
 
     private final CrossSiteRequestGuard guard;
-    private final HttpLoginCache logins;
+    private final HttpUserConnectionCache logins;
     /** By path, then by method. */
     private final Map<String, Map<String, HttpRoute>> routes = new TreeMap<>();
 
-    private final Map<HttpWorkload, HttpHandlerPool> pools = new EnumMap<>(HttpWorkload.class);
+    private final Map<HttpRouteCategory, HttpHandlerPool> pools = new EnumMap<>(HttpRouteCategory.class);
 
     /** @param all the routes; a later one replaces an earlier one with the same method and path */
-    HttpRouter(CrossSiteRequestGuard guard, HttpLoginCache logins, List<HttpRoute> all) {
+    HttpRouter(CrossSiteRequestGuard guard, HttpUserConnectionCache logins, List<HttpRoute> all) {
         this.guard = guard;
         this.logins = logins;
         for (HttpRoute route : all) {
             routes.computeIfAbsent(route.path(), key -> new TreeMap<>()).put(route.method(), route);
         }
-        for (HttpWorkload workload : HttpWorkload.values()) {
+        for (HttpRouteCategory workload : HttpRouteCategory.values()) {
             pools.put(workload, HttpHandlerPool.of(workload));
         }
     }
 
     /** The pool that must run {@link #respond} for a request. Does not block. */
     HttpHandlerPool pool(HttpRequest request) {
-        HttpRoute route = routes.getOrDefault(HandlerRequest.pathOf(request.uri()), Map.of())
+        HttpRoute route = routes.getOrDefault(HttpHandlerRequest.pathOf(request.uri()), Map.of())
                 .get(method(request));
-        return pools.get(route == null ? HttpWorkload.GENERAL : route.workload());
+        return pools.get(route == null ? HttpRouteCategory.GENERAL : route.workload());
     }
 
     private static String method(HttpRequest request) {
@@ -56,9 +56,9 @@ final class HttpRouter implements AutoCloseable {
     void respond(HttpRequest http, boolean hasBody, String address, HttpResponseWriter response)
             throws IOException, JMSException {
         String method = method(http);
-        String path = HandlerRequest.pathOf(http.uri());
+        String path = HttpHandlerRequest.pathOf(http.uri());
         HttpException failure;
-        try (HandlerRequest request = new HandlerRequest(http.uri(), http.headers(), address, logins)) {
+        try (HttpHandlerRequest request = new HttpHandlerRequest(http.uri(), http.headers(), address, logins)) {
             guard.check(method, http.headers());
             HttpRoute route = route(method, path);
             if (!route.isReadOnly()) {
@@ -69,7 +69,7 @@ final class HttpRouter implements AutoCloseable {
         } catch (HttpException e) {
             failure = e;
         } catch (JMSException e) {
-            failure = HttpLoginCache.toHttpException(e, http.headers().contains(HttpHeaderNames.AUTHORIZATION));
+            failure = HttpUserConnectionCache.toHttpException(e, http.headers().contains(HttpHeaderNames.AUTHORIZATION));
         } catch (HttpResponseWriter.CancelledException e) {
             failure = new HttpException(HttpException.UNAVAILABLE, e.getMessage());
         } catch (Throwable e) {
@@ -97,8 +97,8 @@ final class HttpRouter implements AutoCloseable {
         return route;
     }
 
-    private HandlerResponse errorResponse(HttpException e, String path) {
-        HandlerResponse answer = HandlerResponse.error(e.status(), e.getMessage());
+    private HttpHandlerResponse errorResponse(HttpException e, String path) {
+        HttpHandlerResponse answer = HttpHandlerResponse.error(e.status(), e.getMessage());
         return switch (e.status()) {
             case HttpException.UNAUTHORIZED ->
                 answer.with("WWW-Authenticate", "Basic realm=\"Epona\", charset=\"UTF-8\"");

@@ -66,7 +66,7 @@ public final class ManagementHttpServer implements AutoCloseable {
 
     private final String vmName = "epona-http-" + UUID.randomUUID();
     private final LocalNodeState local;
-    private final HttpLoginCache logins;
+    private final HttpUserConnectionCache logins;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("epona-http-io", true), NioIoHandler.newFactory());
     private final HttpRouter router;
@@ -80,13 +80,13 @@ public final class ManagementHttpServer implements AutoCloseable {
         this.timeoutMs = timeoutMs;
         this.tls = tls;
         local = new LocalNodeState(configuration.has(ConfigKey.CLUSTER_MEMBERS));
-        logins = new HttpLoginCache(vmName, local);
-        HealthProbes health = new HealthProbes(local);
+        logins = new HttpUserConnectionCache(vmName, local);
+        HttpHealthProbes health = new HttpHealthProbes(local);
         List<HttpRoute> routes = new ArrayList<>(List.of(
-                new HttpRoute("GET", "/health/live", health::live, HttpWorkload.HEALTH),
-                new HttpRoute("GET", "/health/ready", health::ready, HttpWorkload.HEALTH),
-                new HttpRoute("GET", "/health/member", health::member, HttpWorkload.HEALTH),
-                new HttpRoute("GET", "/metrics", new MetricsHandler(local), HttpWorkload.METRICS)));
+                new HttpRoute("GET", "/health/live", health::live, HttpRouteCategory.HEALTH),
+                new HttpRoute("GET", "/health/ready", health::ready, HttpRouteCategory.HEALTH),
+                new HttpRoute("GET", "/health/member", health::member, HttpRouteCategory.HEALTH),
+                new HttpRoute("GET", "/metrics", new PrometheusMetricsHandler(local), HttpRouteCategory.METRICS)));
         routes.addAll(more);
         router = new HttpRouter(new CrossSiteRequestGuard(host, isLocal), logins, routes);
     }

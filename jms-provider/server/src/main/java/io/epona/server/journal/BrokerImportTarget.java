@@ -17,7 +17,7 @@ import jakarta.jms.Session;
 import java.time.InstantSource;
 
 /** Imports messages into a running broker by sending them in JMS transactions. */
-final class BrokerImportTarget implements ImportTarget {
+final class BrokerImportTarget implements MessageImportTarget {
     private static final int BATCH_COUNT = 256;
     private static final long BATCH_LENGTH = 4L * 1024 * 1024;
 

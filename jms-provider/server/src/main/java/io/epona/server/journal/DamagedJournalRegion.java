@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.journal.JournalDamage;
+import io.epona.journal.JournalDamagedRange;
 import io.epona.server.text.KeyValueFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,14 @@ import java.util.Set;
 final class DamagedJournalRegion {
     private static final int SHOWN_LIMIT = 100;
 
-    private final JournalDamage damage;
+    private final JournalDamagedRange damage;
     private final long lastNumberBefore;
-    private final List<LostRecord> lost = new ArrayList<>();
+    private final List<LostJournalRecord> lost = new ArrayList<>();
     private long firstNumberAfter;
     private int lostCount;
     private boolean isUnknown = true;
 
-    DamagedJournalRegion(JournalDamage damage, long lastNumberBefore) {
+    DamagedJournalRegion(JournalDamagedRange damage, long lastNumberBefore) {
         this.damage = damage;
         this.lastNumberBefore = lastNumberBefore;
     }
@@ -29,7 +29,7 @@ final class DamagedJournalRegion {
      *
      * @return whether the record is retained
      */
-    boolean addLost(LostRecord record) {
+    boolean addLost(LostJournalRecord record) {
         lostCount++;
         isUnknown &= record.isIntact();
         if (lost.size() < SHOWN_LIMIT) {
@@ -39,7 +39,7 @@ final class DamagedJournalRegion {
         return false;
     }
 
-    List<LostRecord> lost() {
+    List<LostJournalRecord> lost() {
         return lost;
     }
 
@@ -78,7 +78,7 @@ final class DamagedJournalRegion {
         lines.add("damaged: " + KeyValueFormat.of(JournalReportFormat.of(JournalReportFormat.named(damage, missing))));
         lines.add("  neighbouring messages: lastBefore=" + lastNumberBefore + " firstBehind="
                 + (firstNumberAfter == 0 ? "none" : firstNumberAfter));
-        for (LostRecord record : lost) {
+        for (LostJournalRecord record : lost) {
             lines.add(
                     (record.isIntact() ? "  intact, but lost with its group: " : "  damaged record, apparent content: ")
                             + KeyValueFormat.of(record.fields(content)));

@@ -1,12 +1,12 @@
 package io.epona.server.journal;
 
-import io.epona.broker.offline.BadMessageException;
+import io.epona.broker.offline.InvalidImportMessageException;
 import io.epona.broker.offline.MessageImportEncoder;
 import io.epona.journal.JournalFailedException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.InterruptHook;
+import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.MessageProgressMeter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class ExportFileImporter {
     private final long fromLine;
     private final MessageProgressMeter progress;
     private final MessageImportEncoder writer = new MessageImportEncoder();
-    private ImportTarget target;
+    private MessageImportTarget target;
     private long addedCount;
     private long shownCount;
     private Exception failure;
@@ -48,15 +48,15 @@ final class ExportFileImporter {
     }
 
     /** @return false if the import is incomplete; the target is closed in either case */
-    boolean run(ImportTarget newTarget) {
+    boolean run(MessageImportTarget newTarget) {
         target = newTarget;
-        InterruptHook interruption = InterruptHook.arm(progress::finish);
+        CliInterruptHook interruption = CliInterruptHook.arm(progress::finish);
         progress.start();
         try (newTarget) {
             addAll();
             newTarget.confirm();
         } catch (MalformedImportLineException
-                | BadMessageException
+                | InvalidImportMessageException
                 | IOException
                 | JMSException
                 | JournalFailedException e) {
@@ -69,7 +69,7 @@ final class ExportFileImporter {
         return failure == null;
     }
 
-    private void addAll() throws MalformedImportLineException, BadMessageException, IOException, JMSException {
+    private void addAll() throws MalformedImportLineException, InvalidImportMessageException, IOException, JMSException {
         while (source.lineNumber() + 1 < fromLine && source.skip()) {
             continue;
         }
@@ -77,7 +77,7 @@ final class ExportFileImporter {
         while (line != null) {
             try {
                 target.add(writer.write(line));
-            } catch (BadMessageException e) {
+            } catch (InvalidImportMessageException e) {
                 // The lines before the invalid one are still imported.
                 target.confirm();
                 throw e;
@@ -111,7 +111,7 @@ final class ExportFileImporter {
 
     /** Describes the failure in one line. */
     String problem() {
-        boolean isBadLine = failure instanceof MalformedImportLineException || failure instanceof BadMessageException;
+        boolean isBadLine = failure instanceof MalformedImportLineException || failure instanceof InvalidImportMessageException;
         return (isBadLine ? "import stopped at an invalid line: line=" : "import is incomplete: nearLine=")
                 + source.lineNumber() + " imported=" + target.confirmedCount() + " cause="
                 + CommandErrorReporter.cause(failure);

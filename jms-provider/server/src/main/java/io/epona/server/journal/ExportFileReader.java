@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.epona.server.text.JsonWriter;
-import io.epona.server.text.MessageBodySource;
+import io.epona.server.text.CliMessageBodySource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class ExportFileReader implements Closeable {
 
     private static final int MAX_DEPTH = 16;
 
-    private final MessageBodySource lines;
+    private final CliMessageBodySource lines;
     private final JsonFactory json = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -32,7 +32,7 @@ final class ExportFileReader implements Closeable {
             .build();
     private long lineNumber;
 
-    ExportFileReader(MessageBodySource lines) {
+    ExportFileReader(CliMessageBodySource lines) {
         this.lines = lines;
     }
 

@@ -1,12 +1,12 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.EffectDescription;
-import io.epona.broker.inspect.EffectReader;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.broker.inspect.JournalEffectDescription;
+import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import java.io.PrintWriter;
@@ -19,17 +19,17 @@ import java.util.Set;
 final class JournalDump implements JournalVisitor {
     static final String BATCH = "Batch";
 
-    private final JournalInspection inspection;
+    private final ReadOnlyJournalInspector inspection;
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean isJson;
-    private final EffectReader reader;
+    private final JournalEffectDescriber reader;
     private long from;
     private long to = Long.MAX_VALUE;
     private Set<String> types = Set.of();
     private boolean isDamaged;
 
-    JournalDump(JournalInspection inspection, PrintWriter out, PrintWriter err, boolean isJson, EffectReader reader) {
+    JournalDump(ReadOnlyJournalInspector inspection, PrintWriter out, PrintWriter err, boolean isJson, JournalEffectDescriber reader) {
         this.inspection = inspection;
         this.out = out;
         this.err = err;
@@ -51,37 +51,37 @@ final class JournalDump implements JournalVisitor {
     }
 
     @Override
-    public void onRecord(RecordView view) {
-        if (isSelected(view, EffectReader.typeName(view))) {
-            EffectDescription effect = reader.describe(view);
+    public void onRecord(JournalRecordView view) {
+        if (isSelected(view, JournalEffectDescriber.typeName(view))) {
+            JournalEffectDescription effect = reader.describe(view);
             print(view, effect.type(), effect.fields());
         }
     }
 
     @Override
-    public void onBatch(RecordView view, long syncedPosition) {
+    public void onBatch(JournalRecordView view, long syncedPosition) {
         if (isSelected(view, BATCH)) {
             print(view, BATCH, Map.of("syncedPosition", syncedPosition));
         }
     }
 
-    private boolean isSelected(RecordView view, String type) {
+    private boolean isSelected(JournalRecordView view, String type) {
         return view.position() >= from && view.position() < to && (types.isEmpty() || types.contains(type));
     }
 
-    private void print(RecordView view, String type, Map<String, Object> fields) {
+    private void print(JournalRecordView view, String type, Map<String, Object> fields) {
         // Not println, which would flush each line.
         out.print(isJson ? json(view, type, fields) : text(view, type, fields));
         out.print('\n');
     }
 
-    private static String text(RecordView view, String type, Map<String, Object> fields) {
+    private static String text(JournalRecordView view, String type, Map<String, Object> fields) {
         String head = view.position() + " " + Instant.ofEpochMilli(view.timestampMs()) + " " + type;
         String more = view.endsGroup() || type.equals(BATCH) ? "" : " inGroup=true";
         return head + " " + KeyValueFormat.of(fields) + more;
     }
 
-    private String json(RecordView view, String type, Map<String, Object> fields) {
+    private String json(JournalRecordView view, String type, Map<String, Object> fields) {
         JournalSegment segment = inspection.segmentOf(view.position());
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("position", view.position());
@@ -96,15 +96,15 @@ final class JournalDump implements JournalVisitor {
     }
 
     @Override
-    public void onDamage(JournalDamage damage) {
+    public void onDamage(JournalDamagedRange damage) {
         isDamaged = true;
         err.println("damaged: " + KeyValueFormat.of(JournalReportFormat.of(damage)));
     }
 
     @Override
-    public void onLost(RecordView view, boolean isIntact) {
-        if (isSelected(view, EffectReader.typeName(view))) {
-            err.println("lost record: position=" + view.position() + " type=" + EffectReader.typeName(view) + " intact="
+    public void onLost(JournalRecordView view, boolean isIntact) {
+        if (isSelected(view, JournalEffectDescriber.typeName(view))) {
+            err.println("lost record: position=" + view.position() + " type=" + JournalEffectDescriber.typeName(view) + " intact="
                     + isIntact);
         }
     }

@@ -1,16 +1,16 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.EffectReader;
-import io.epona.journal.JournalEnd;
-import io.epona.journal.JournalInspection;
+import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.journal.JournalEndState;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.TypoCorrection;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,7 +61,7 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
     private boolean withBodies;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -73,11 +73,11 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
         log.apply(LogLevel.WARN);
         checkTypes();
         PrintWriter err = spec.commandLine().getErr();
-        JournalInspection inspection = source.open();
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
-            JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), new EffectReader(withBodies));
+        ReadOnlyJournalInspector inspection = source.open();
+        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+            JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), new JournalEffectDescriber(withBodies));
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
-            JournalEnd end = inspection.read(dump);
+            JournalEndState end = inspection.read(dump);
             if (JournalReportFormat.isTorn(end)) {
                 err.println(JournalReportFormat.tornTail(end, inspection));
             }
@@ -86,7 +86,7 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
     }
 
     private void checkTypes() {
-        List<String> known = new ArrayList<>(EffectReader.typeNames());
+        List<String> known = new ArrayList<>(JournalEffectDescriber.typeNames());
         known.add(JournalDump.BATCH);
         for (String type : types) {
             if (!known.contains(type)) {

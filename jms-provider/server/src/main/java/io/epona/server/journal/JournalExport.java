@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactGroupReader;
+import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.OfflineMessageReader;
 import io.epona.broker.inspect.QueueContentSummary;
@@ -85,8 +85,8 @@ final class JournalExport {
     private boolean scanAndPrint(boolean isFirst) throws CommandFailedException, IOException, JournalOpenException {
         try (DamageTolerantJournal journal = DamageTolerantJournal.open(directory, null)) {
             JournalScanProgress reading = new JournalScanProgress(err, journal.inspection());
-            IntactGroupReader groups = new IntactGroupReader(journal.inspection());
-            ExportScan scan = groups.read(() -> new ExportScan(reading));
+            IntactJournalGroupReader groups = new IntactJournalGroupReader(journal.inspection());
+            JournalExportScan scan = groups.read(() -> new JournalExportScan(reading));
             if (isFirst) {
                 isComplete = scan.report(journal, groups.end(), err);
                 selection.check(destinations(scan.content()).keySet());

@@ -5,8 +5,8 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,7 +42,7 @@ final class JournalExportCommand implements Callable<Integer>, VerboseCommand {
     private ExportFilterOptions selection;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -53,7 +53,7 @@ final class JournalExportCommand implements Callable<Integer>, VerboseCommand {
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
         PrintWriter err = spec.commandLine().getErr();
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
             boolean isComplete = new JournalExport(directory.path(), selection, out, err).run();
             return isComplete ? CliExitCode.OK : CliExitCode.FAILED;
         }

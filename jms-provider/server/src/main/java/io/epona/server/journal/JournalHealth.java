@@ -1,9 +1,9 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactGroupReader;
-import io.epona.broker.recovery.OfflineAudit;
+import io.epona.broker.inspect.IntactJournalGroupReader;
+import io.epona.broker.recovery.OfflineConsistencyCheck;
 import io.epona.journal.JournalCheckpoint;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
 import java.io.IOException;
@@ -27,14 +27,14 @@ public record JournalHealth(long length, long neededLength, long messages, int d
      * @param err receives a progress line every second
      */
     public static JournalHealth of(Path directory, PrintWriter err) throws IOException, JournalOpenException {
-        JournalInspection inspection = JournalInspection.open(directory);
+        ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(directory);
         JournalScanProgress progress = new JournalScanProgress(err, inspection);
-        JournalStatistics statistics = new IntactGroupReader(inspection).read(() -> new JournalStatistics(progress));
+        JournalStatistics statistics = new IntactJournalGroupReader(inspection).read(() -> new JournalStatistics(progress));
         boolean isCheckpointDamaged =
                 inspection.checkpoint().map(JournalCheckpoint::isDamaged).orElse(false);
         int damageCount = statistics.damageCount() > 0
                 ? statistics.damageCount()
-                : OfflineAudit.of(directory).problems().size();
+                : OfflineConsistencyCheck.of(directory).problems().size();
         return new JournalHealth(
                 inspection.segments().stream().mapToLong(JournalSegment::length).sum(),
                 statistics.content().liveLength(),

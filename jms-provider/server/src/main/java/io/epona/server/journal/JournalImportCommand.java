@@ -4,13 +4,13 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
-import io.epona.server.text.MessageBodySource;
+import io.epona.server.text.CliMessageBodySource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +64,7 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
     private boolean isJson;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     private static final class ImportTargetOptions {
         @Parameters(paramLabel = "DIR", description = "Data directory of a stopped broker; created if missing.")
@@ -93,7 +93,7 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
             messages.readHeader();
             boolean isDone = importTo(messages);
             messages.warnings().forEach(err::println);
-            try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+            try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
                 Map<String, Object> summary = messages.summary();
                 out.println(isJson ? JsonWriter.of(summary) : KeyValueFormat.of(summary));
             }
@@ -106,11 +106,11 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
 
     private ExportFileReader source() throws IOException {
         return new ExportFileReader(
-                file == null ? MessageBodySource.input(StandardStreams.of(spec).in()) : MessageBodySource.file(file));
+                file == null ? CliMessageBodySource.input(CliStandardStreams.of(spec).in()) : CliMessageBodySource.file(file));
     }
 
     private boolean importTo(ExportFileImporter messages) throws CommandFailedException, IOException, JMSException {
-        ImportTarget target = where.directory == null
+        MessageImportTarget target = where.directory == null
                 ? BrokerImportTarget.connect(where.url, InstantSource.system())
                 : JournalImportTarget.open(where.directory);
         return messages.run(target);

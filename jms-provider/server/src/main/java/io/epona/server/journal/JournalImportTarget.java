@@ -1,9 +1,9 @@
 package io.epona.server.journal;
 
-import io.epona.broker.offline.BadMessageException;
+import io.epona.broker.offline.InvalidImportMessageException;
 import io.epona.broker.offline.ImportedMessage;
 import io.epona.broker.offline.OfflineMessageImporter;
-import io.epona.broker.replica.ResyncFile;
+import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Imports messages directly into the journal of a stopped broker. */
-final class JournalImportTarget implements ImportTarget {
+final class JournalImportTarget implements MessageImportTarget {
     private final OfflineMessageImporter journal;
     private long skippedCount;
 
@@ -25,7 +25,7 @@ final class JournalImportTarget implements ImportTarget {
 
     static JournalImportTarget open(Path directory) throws CommandFailedException, IOException {
         Path segments = segmentsOf(directory);
-        if (ResyncFile.isOfClusterNode(segments.toAbsolutePath().getParent())) {
+        if (ResyncJournalFile.isOfClusterNode(segments.toAbsolutePath().getParent())) {
             throw new CommandFailedException(
                     CliExitCode.FAILED,
                     "this is the directory of a cluster node; import into the cluster with --url: directory="
@@ -57,7 +57,7 @@ final class JournalImportTarget implements ImportTarget {
     }
 
     @Override
-    public void add(ImportedMessage message) throws BadMessageException, IOException {
+    public void add(ImportedMessage message) throws InvalidImportMessageException, IOException {
         skippedCount += journal.add(message) ? 0 : 1;
     }
 

@@ -1,12 +1,12 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactGroupReader;
+import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.broker.offline.JournalRepairCopier;
-import io.epona.broker.recovery.OfflineAudit;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalEnd;
-import io.epona.journal.JournalInspection;
+import io.epona.broker.recovery.OfflineConsistencyCheck;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.JournalEndState;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.disk.DurableFileOperations;
@@ -38,7 +38,7 @@ final class JournalRepair {
     private final PrintWriter err;
     private final DurableFileOperations entries = new DurableFileOperations();
     private final List<String> notes = new ArrayList<>();
-    private List<JournalDamage> segmentDamages;
+    private List<JournalDamagedRange> segmentDamages;
     private Set<String> missing;
     private JournalVerification verification;
     private String tornTail;
@@ -89,15 +89,15 @@ final class JournalRepair {
         try (DamageTolerantJournal journal = DamageTolerantJournal.open(segments, target)) {
             segmentDamages = journal.damages();
             missing = journal.missing();
-            JournalInspection inspection = journal.inspection();
+            ReadOnlyJournalInspector inspection = journal.inspection();
             JournalScanProgress reading = new JournalScanProgress(err, inspection);
-            IntactGroupReader groups = new IntactGroupReader(inspection);
+            IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
             verification = groups.read(() -> new JournalVerification(reading));
             noteTail(groups.end(), journal);
             noteShortFiles(journal);
             if (!isDamaged()) {
                 // Segments missing at either end leave no damaged region, so only the audit detects them.
-                OfflineAudit.of(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
+                OfflineConsistencyCheck.of(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
             }
             copy(groups, new JournalScanProgress(err, inspection, "copied"));
         }
@@ -152,7 +152,7 @@ final class JournalRepair {
         }
     }
 
-    private void noteTail(JournalEnd end, DamageTolerantJournal journal) {
+    private void noteTail(JournalEndState end, DamageTolerantJournal journal) {
         if (JournalReportFormat.isTorn(end)) {
             tornTail = JournalReportFormat.tornTail(end, journal.inspection());
         }
@@ -169,7 +169,7 @@ final class JournalRepair {
         }
     }
 
-    private void copy(IntactGroupReader groups, JournalScanProgress copying) throws IOException, JournalOpenException {
+    private void copy(IntactJournalGroupReader groups, JournalScanProgress copying) throws IOException, JournalOpenException {
         try (JournalRepairCopier copy =
                 new JournalRepairCopier(target.resolve(UNFINISHED), verification.content(), copying::at)) {
             copy.restoreNames();
@@ -188,9 +188,9 @@ final class JournalRepair {
 
     /** Verifies the finished copy, which must be free of damage. */
     private void check() throws CommandFailedException, IOException, JournalOpenException {
-        JournalInspection inspection = JournalInspection.open(target.resolve(UNFINISHED));
+        ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(target.resolve(UNFINISHED));
         JournalVerification copied = new JournalVerification(new JournalScanProgress(err, inspection));
-        JournalEnd end = inspection.read(copied);
+        JournalEndState end = inspection.read(copied);
         if (!copied.findings().isEmpty() || copied.recordCount() != copiedCount || !end.isClosed()) {
             throw new CommandFailedException(
                     CliExitCode.FAILED,
@@ -206,7 +206,7 @@ final class JournalRepair {
         return !segmentDamages.isEmpty() || !verification.findings().isEmpty() || !notes.isEmpty();
     }
 
-    List<JournalDamage> segmentDamages() {
+    List<JournalDamagedRange> segmentDamages() {
         return segmentDamages;
     }
 

@@ -5,8 +5,8 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class JournalRepairCommand implements Callable<Integer>, VerboseCommand {
     private Path target;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -63,8 +63,8 @@ final class JournalRepairCommand implements Callable<Integer>, VerboseCommand {
         PrintWriter err = spec.commandLine().getErr();
         JournalRepair repair = new JournalRepair(source.directory(), source.path(), target, err);
         repair.run();
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
-            RepairReport report = new RepairReport(repair, target);
+        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+            JournalRepairReport report = new JournalRepairReport(repair, target);
             if (source.isJson()) {
                 out.println(JsonWriter.of(report.fields()));
             } else {

@@ -1,9 +1,9 @@
 package io.epona.server.journal;
 
 import io.epona.journal.JournalCheckpoint;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalEnd;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.JournalEndState;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.text.KeyValueFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Set;
 final class JournalReportFormat {
     private JournalReportFormat() {}
 
-    static Map<String, Object> of(JournalDamage damage) {
+    static Map<String, Object> of(JournalDamagedRange damage) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("file", damage.file());
         fields.put("offset", damage.offset());
@@ -23,7 +23,7 @@ final class JournalReportFormat {
         return fields;
     }
 
-    static Map<String, Object> of(JournalEnd end, JournalInspection inspection) {
+    static Map<String, Object> of(JournalEndState end, ReadOnlyJournalInspector inspection) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("file", end.file());
         fields.put(
@@ -37,18 +37,18 @@ final class JournalReportFormat {
     }
 
     /** Returns the damage, with its reason replaced if its segment is missing. */
-    static JournalDamage named(JournalDamage damage, Set<String> missing) {
+    static JournalDamagedRange named(JournalDamagedRange damage, Set<String> missing) {
         return missing.contains(damage.file())
-                ? new JournalDamage(
+                ? new JournalDamagedRange(
                         "segment is missing", damage.file(), damage.offset(), damage.position(), damage.endPosition())
                 : damage;
     }
 
-    static boolean isTorn(JournalEnd end) {
+    static boolean isTorn(JournalEndState end) {
         return end.tornLength() > 0 || end.unusedSegments() > 0;
     }
 
-    static String tornTail(JournalEnd end, JournalInspection inspection) {
+    static String tornTail(JournalEndState end, ReadOnlyJournalInspector inspection) {
         return "torn tail, not damage (left by a crash, or being written now): "
                 + KeyValueFormat.of(of(end, inspection));
     }

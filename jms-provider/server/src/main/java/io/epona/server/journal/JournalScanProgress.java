@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.journal.JournalInspection;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalSegment;
 import java.io.PrintWriter;
 import java.util.List;
@@ -19,12 +19,12 @@ final class JournalScanProgress {
     private final long totalLength;
     private long nextNs = System.nanoTime() + INTERVAL_NS;
 
-    JournalScanProgress(PrintWriter err, JournalInspection inspection) {
+    JournalScanProgress(PrintWriter err, ReadOnlyJournalInspector inspection) {
         this(err, inspection, "read");
     }
 
     /** @param verb the first word of each line, such as {@code read} */
-    JournalScanProgress(PrintWriter err, JournalInspection inspection, String verb) {
+    JournalScanProgress(PrintWriter err, ReadOnlyJournalInspector inspection, String verb) {
         this.err = err;
         this.verb = verb;
         List<JournalSegment> segments = inspection.segments();

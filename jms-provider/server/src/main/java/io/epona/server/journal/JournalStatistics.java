@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.EffectDescription;
-import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalEffectDescription;
+import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.journal.JournalDamage;
+import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,7 +14,7 @@ final class JournalStatistics implements JournalVisitor {
     private static final long NEVER = -1;
 
     private final JournalScanProgress progress;
-    private final EffectReader reader = new EffectReader(false);
+    private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
     private final JournalContentSummary content = new JournalContentSummary();
     private final Map<String, RecordTotals> totalsByType = new TreeMap<>();
     private final RecordTotals total = new RecordTotals();
@@ -57,18 +57,18 @@ final class JournalStatistics implements JournalVisitor {
     }
 
     @Override
-    public void onRecord(RecordView view) {
-        EffectDescription effect = reader.describe(view);
+    public void onRecord(JournalRecordView view) {
+        JournalEffectDescription effect = reader.describe(view);
         content.add(effect, view.position(), view.recordLength());
         count(effect.type(), view);
     }
 
     @Override
-    public void onBatch(RecordView view, long syncedPosition) {
+    public void onBatch(JournalRecordView view, long syncedPosition) {
         count(JournalDump.BATCH, view);
     }
 
-    private void count(String type, RecordView view) {
+    private void count(String type, JournalRecordView view) {
         totalsByType.computeIfAbsent(type, t -> new RecordTotals()).add(view.recordLength());
         total.add(view.recordLength());
         firstMs = firstMs == NEVER ? view.timestampMs() : firstMs;
@@ -77,12 +77,12 @@ final class JournalStatistics implements JournalVisitor {
     }
 
     @Override
-    public void onDamage(JournalDamage damage) {
+    public void onDamage(JournalDamagedRange damage) {
         damageCount++;
     }
 
     @Override
-    public void onLost(RecordView view, boolean isIntact) {
+    public void onLost(JournalRecordView view, boolean isIntact) {
         // A lost record is not counted; its damaged region is.
     }
 

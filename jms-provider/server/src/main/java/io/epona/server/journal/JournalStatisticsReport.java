@@ -3,8 +3,8 @@ package io.epona.server.journal;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.QueueContentSummary;
 import io.epona.journal.JournalCheckpoint;
-import io.epona.journal.JournalEnd;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalEndState;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalSegment;
 import java.io.IOException;
 import java.time.Instant;
@@ -17,13 +17,13 @@ import java.util.Optional;
 
 /** Formats journal statistics as text or JSON. */
 final class JournalStatisticsReport {
-    private final JournalInspection inspection;
+    private final ReadOnlyJournalInspector inspection;
     private final JournalStatistics statistics;
     private final JournalContentSummary content;
-    private final JournalEnd end;
+    private final JournalEndState end;
     private final Optional<JournalCheckpoint> checkpoint;
 
-    JournalStatisticsReport(JournalInspection inspection, JournalStatistics statistics, JournalEnd end)
+    JournalStatisticsReport(ReadOnlyJournalInspector inspection, JournalStatistics statistics, JournalEndState end)
             throws IOException {
         this.inspection = inspection;
         checkpoint = inspection.checkpoint();

@@ -1,15 +1,15 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactGroupReader;
-import io.epona.journal.JournalEnd;
-import io.epona.journal.JournalInspection;
+import io.epona.broker.inspect.IntactJournalGroupReader;
+import io.epona.journal.JournalEndState;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class JournalStatsCommand implements Callable<Integer>, VerboseCommand {
     private JournalToolOptions source;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -50,13 +50,13 @@ final class JournalStatsCommand implements Callable<Integer>, VerboseCommand {
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
-        JournalInspection inspection = source.open();
+        ReadOnlyJournalInspector inspection = source.open();
         PrintWriter err = spec.commandLine().getErr();
         JournalScanProgress progress = new JournalScanProgress(err, inspection);
-        IntactGroupReader groups = new IntactGroupReader(inspection);
+        IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         JournalStatistics statistics = groups.read(() -> new JournalStatistics(progress));
-        JournalEnd end = groups.end();
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+        JournalEndState end = groups.end();
+        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
             JournalStatisticsReport report = new JournalStatisticsReport(inspection, statistics, end);
             if (source.isJson()) {
                 out.println(JsonWriter.of(report.fields()));

@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.journal.JournalInspection;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
@@ -30,7 +30,7 @@ final class JournalToolOptions {
         return directory.path();
     }
 
-    JournalInspection open() throws CommandFailedException, IOException, JournalOpenException {
-        return JournalInspection.open(directory.path());
+    ReadOnlyJournalInspector open() throws CommandFailedException, IOException, JournalOpenException {
+        return ReadOnlyJournalInspector.open(directory.path());
     }
 }

@@ -1,13 +1,13 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.EffectDescription;
-import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalEffectDescription;
+import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.broker.store.EffectsFormat;
-import io.epona.broker.store.MessageRecord;
-import io.epona.journal.JournalDamage;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,11 +16,11 @@ import java.util.Map;
 /** Counts the intact records of a journal, and collects its damaged regions. */
 final class JournalVerification implements JournalVisitor {
     private final JournalScanProgress progress;
-    private final EffectReader reader = new EffectReader(false);
+    private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
     private final JournalContentSummary content = new JournalContentSummary();
     private final List<DamagedJournalRegion> findings = new ArrayList<>();
-    private final Map<Long, List<LostRecord>> lostMessages = new HashMap<>();
-    private final MessageRecord message = new MessageRecord();
+    private final Map<Long, List<LostJournalRecord>> lostMessages = new HashMap<>();
+    private final JournalMessageRecord message = new JournalMessageRecord();
     private final List<Long> damagedMessages = new ArrayList<>();
     private DamagedJournalRegion latest;
     private long lastNumber;
@@ -55,11 +55,11 @@ final class JournalVerification implements JournalVisitor {
     }
 
     @Override
-    public void onRecord(RecordView view) {
+    public void onRecord(JournalRecordView view) {
         recordCount++;
-        EffectDescription effect = reader.describe(view);
+        JournalEffectDescription effect = reader.describe(view);
         content.add(effect, view.position(), view.recordLength());
-        if (view.version() <= EffectsFormat.SUPPORTED
+        if (view.version() <= EffectsSchemaVersions.SUPPORTED
                 && message.wrap(view)
                 && !message.stored().isIntact()) {
             damagedMessages.add(view.position());
@@ -75,7 +75,7 @@ final class JournalVerification implements JournalVisitor {
         progress.at(view.position());
     }
 
-    private void onRemoved(EffectDescription effect) {
+    private void onRemoved(JournalEffectDescription effect) {
         for (long number : effect.messageNumbers()) {
             lostMessages
                     .getOrDefault(number, List.of())
@@ -84,20 +84,20 @@ final class JournalVerification implements JournalVisitor {
     }
 
     @Override
-    public void onBatch(RecordView view, long syncedPosition) {
+    public void onBatch(JournalRecordView view, long syncedPosition) {
         batchCount++;
     }
 
     @Override
-    public void onDamage(JournalDamage damage) {
+    public void onDamage(JournalDamagedRange damage) {
         latest = new DamagedJournalRegion(damage, lastNumber);
         findings.add(latest);
     }
 
     @Override
-    public void onLost(RecordView view, boolean isIntact) {
-        LostRecord record =
-                new LostRecord(view.position(), isIntact, isIntact ? reader.describe(view) : describeDamaged(view));
+    public void onLost(JournalRecordView view, boolean isIntact) {
+        LostJournalRecord record =
+                new LostJournalRecord(view.position(), isIntact, isIntact ? reader.describe(view) : describeDamaged(view));
         if (latest.addLost(record)) {
             for (long number : record.containedMessage()) {
                 lostMessages.computeIfAbsent(number, key -> new ArrayList<>()).add(record);
@@ -106,12 +106,12 @@ final class JournalVerification implements JournalVisitor {
     }
 
     /** Decodes a damaged record on a best-effort basis. */
-    private EffectDescription describeDamaged(RecordView view) {
+    private JournalEffectDescription describeDamaged(JournalRecordView view) {
         try {
             return reader.describe(view);
         } catch (RuntimeException e) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
-            return new EffectDescription(EffectReader.typeName(view), Map.of());
+            return new JournalEffectDescription(JournalEffectDescriber.typeName(view), Map.of());
         }
     }
 }

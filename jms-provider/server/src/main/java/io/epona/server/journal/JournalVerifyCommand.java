@@ -1,20 +1,20 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactGroupReader;
-import io.epona.broker.recovery.OfflineAudit;
+import io.epona.broker.inspect.IntactJournalGroupReader;
+import io.epona.broker.recovery.OfflineConsistencyCheck;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalCorruptException;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalEnd;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.JournalEndState;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -54,7 +54,7 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     private JournalToolOptions source;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -64,13 +64,13 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
             return verify(out);
         }
     }
 
     private int verify(PrintWriter out) throws CommandFailedException, IOException, JournalOpenException {
-        JournalInspection inspection;
+        ReadOnlyJournalInspector inspection;
         try {
             inspection = source.open();
         } catch (JournalCorruptException e) {
@@ -79,13 +79,13 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
         }
         JournalScanProgress progress =
                 new JournalScanProgress(spec.commandLine().getErr(), inspection);
-        IntactGroupReader groups = new IntactGroupReader(inspection);
+        IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         JournalVerification verification = groups.read(() -> new JournalVerification(progress));
-        JournalEnd end = groups.end();
+        JournalEndState end = groups.end();
         Optional<JournalCheckpoint> checkpoint = inspection.checkpoint();
         // Skip the audit if there is damage: the findings are more detailed than a recovery error.
-        OfflineAudit audit =
-                verification.findings().isEmpty() ? OfflineAudit.of(source.path()) : new OfflineAudit(false, List.of());
+        OfflineConsistencyCheck audit =
+                verification.findings().isEmpty() ? OfflineConsistencyCheck.of(source.path()) : new OfflineConsistencyCheck(false, List.of());
         boolean isOk = verification.findings().isEmpty()
                 && verification.damagedMessages().isEmpty()
                 && audit.problems().isEmpty()
@@ -107,8 +107,8 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     /** A segment with a damaged header cannot be read, and the other segments cannot be ordered without it. */
     private void printUnreadable(JournalCorruptException e, PrintWriter out) {
         if (source.isJson()) {
-            JournalDamage damage =
-                    new JournalDamage(CommandErrorReporter.cause(e), e.file(), e.offset(), e.position(), e.position());
+            JournalDamagedRange damage =
+                    new JournalDamagedRange(CommandErrorReporter.cause(e), e.file(), e.offset(), e.position(), e.position());
             Map<String, Object> report = new LinkedHashMap<>();
             report.put("ok", false);
             report.put("isReadable", false);
@@ -122,7 +122,7 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     }
 
     private static Map<String, Object> report(
-            JournalVerification verification, JournalEnd end, JournalInspection inspection) {
+            JournalVerification verification, JournalEndState end, ReadOnlyJournalInspector inspection) {
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("ok", true);
         report.put("isReadable", true);
@@ -141,9 +141,9 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
 
     private static void print(
             JournalVerification verification,
-            OfflineAudit audit,
-            JournalEnd end,
-            JournalInspection inspection,
+            OfflineConsistencyCheck audit,
+            JournalEndState end,
+            ReadOnlyJournalInspector inspection,
             PrintWriter out) {
         for (DamagedJournalRegion finding : verification.findings()) {
             finding.lines(verification.content(), Set.of()).forEach(out::println);

@@ -1,7 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.server.text.JsonWriter;
-import io.epona.server.text.StreamedText;
+import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -29,9 +29,9 @@ public final class MessageBodyFormat {
      * Returns text unchanged, bytes in Base64, a map as a JSON object, a stream as a JSON array, and an empty text if
      * there is no body.
      */
-    public static StreamedText of(Message message) throws JMSException {
+    public static LazilyGeneratedText of(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
-            return StreamedText.of(text.getText() == null ? "" : text.getText());
+            return LazilyGeneratedText.of(text.getText() == null ? "" : text.getText());
         }
         if (message instanceof BytesMessage bytes) {
             byte[] body = new byte[Math.toIntExact(bytes.getBodyLength())];
@@ -45,10 +45,10 @@ public final class MessageBodyFormat {
             return array(stream);
         }
         // An object is never deserialized, because that could run untrusted code.
-        return StreamedText.of(message instanceof ObjectMessage ? "(object)" : "");
+        return LazilyGeneratedText.of(message instanceof ObjectMessage ? "(object)" : "");
     }
 
-    private static StreamedText base64(byte[] bytes) {
+    private static LazilyGeneratedText base64(byte[] bytes) {
         return out -> {
             for (int start = 0; start < bytes.length; start += BASE64_BLOCK) {
                 byte[] block = Arrays.copyOfRange(bytes, start, Math.min(bytes.length, start + BASE64_BLOCK));
@@ -57,7 +57,7 @@ public final class MessageBodyFormat {
         };
     }
 
-    private static StreamedText object(MapMessage message) throws JMSException {
+    private static LazilyGeneratedText object(MapMessage message) throws JMSException {
         Map<String, Object> members = new LinkedHashMap<>();
         Enumeration<?> names = message.getMapNames();
         while (names.hasMoreElements()) {
@@ -67,7 +67,7 @@ public final class MessageBodyFormat {
         return out -> JsonWriter.write(members, out);
     }
 
-    private static StreamedText array(StreamMessage message) throws JMSException {
+    private static LazilyGeneratedText array(StreamMessage message) throws JMSException {
         List<Object> values = new ArrayList<>();
         boolean isEnded = false;
         while (!isEnded) {

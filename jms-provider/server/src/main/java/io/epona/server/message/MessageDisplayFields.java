@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.text.StreamedText;
+import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -62,6 +62,6 @@ public final class MessageDisplayFields {
 
     /** The whole body as one string, see {@link MessageBodyFormat}. */
     public static String body(Message message) throws JMSException {
-        return StreamedText.join(MessageBodyFormat.of(message));
+        return LazilyGeneratedText.join(MessageBodyFormat.of(message));
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -41,7 +41,7 @@ final class MessagesBrowseCommand implements Callable<Integer>, VerboseCommand {
     private MessageFilterOptions selection;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -51,7 +51,7 @@ final class MessagesBrowseCommand implements Callable<Integer>, VerboseCommand {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        String name = AdminOptions.queueName(queue);
+        String name = AdminCommandOptions.queueName(queue);
         long limit = selection.limit();
         try (Connection connection = DestinationConnectionOptions.connect(options.broker());
                 Session session = connection.createSession();

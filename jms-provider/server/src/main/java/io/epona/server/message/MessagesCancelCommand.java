@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
@@ -32,7 +32,7 @@ final class MessagesCancelCommand implements Callable<Integer>, VerboseCommand {
     private DelayedMessageOptions selection;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -41,10 +41,10 @@ final class MessagesCancelCommand implements Callable<Integer>, VerboseCommand {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String name = AdminOptions.queueName(queue);
+        String name = AdminCommandOptions.queueName(queue);
         String selector = selection.selector();
         long limit = selection.limit();
-        return new BulkMessageRunner(spec.commandLine(), options, "cancelled")
+        return new BulkMessageOperationRunner(spec.commandLine(), options, "cancelled")
                 .run((admin, progress) -> admin.delayed(name).cancel(selector, limit, progress));
     }
 }

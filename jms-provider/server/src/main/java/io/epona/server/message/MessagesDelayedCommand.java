@@ -1,8 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.ReportPrinter;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -29,7 +29,7 @@ final class MessagesDelayedCommand implements Callable<Integer>, VerboseCommand 
     private String queue;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -38,10 +38,10 @@ final class MessagesDelayedCommand implements Callable<Integer>, VerboseCommand 
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        AdminOptions.queueName(queue);
+        AdminCommandOptions.queueName(queue);
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new ReportPrinter(
+            new CliReportPrinter(
                             "delayedMessages",
                             queue,
                             HEADINGS,

@@ -1,8 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.ReportPrinter;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -66,7 +66,7 @@ final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
     private String to;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -78,7 +78,7 @@ final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
         String about = reportArgument();
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new ReportPrinter(
+            new CliReportPrinter(
                             HistorySearchArgument.REPORT,
                             about,
                             HEADINGS,

@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
@@ -39,7 +39,7 @@ final class MessagesMoveCommand implements Callable<Integer>, VerboseCommand {
     private MessageFilterOptions selection;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -48,10 +48,10 @@ final class MessagesMoveCommand implements Callable<Integer>, VerboseCommand {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String from = AdminOptions.queueName(queue);
-        String to = AdminOptions.queueName(target);
+        String from = AdminCommandOptions.queueName(queue);
+        String to = AdminCommandOptions.queueName(target);
         long limit = selection.limit();
-        return new BulkMessageRunner(spec.commandLine(), options, "moved")
+        return new BulkMessageOperationRunner(spec.commandLine(), options, "moved")
                 .run((admin, progress) -> admin.move(from, to, selection.selector(), limit, progress));
     }
 }

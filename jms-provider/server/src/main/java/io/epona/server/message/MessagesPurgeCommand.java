@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
@@ -35,7 +35,7 @@ final class MessagesPurgeCommand implements Callable<Integer>, VerboseCommand {
     private MessageFilterOptions selection;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -44,9 +44,9 @@ final class MessagesPurgeCommand implements Callable<Integer>, VerboseCommand {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String name = AdminOptions.queueName(queue);
+        String name = AdminCommandOptions.queueName(queue);
         long limit = selection.limit();
-        return new BulkMessageRunner(spec.commandLine(), options, "purged")
+        return new BulkMessageOperationRunner(spec.commandLine(), options, "purged")
                 .run((admin, progress) -> admin.purge(name, selection.selector(), limit, progress));
     }
 }

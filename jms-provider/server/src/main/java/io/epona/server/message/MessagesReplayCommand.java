@@ -4,11 +4,11 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.NamedReplay;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.text.TimeArgumentParser;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUris;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
@@ -77,7 +77,7 @@ final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
     private boolean isAnew;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -131,8 +131,8 @@ final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
     }
 
     private Replay parseReplay(Instant now) throws CommandFailedException {
-        String name = AdminOptions.requireName(source);
-        boolean isTopic = DestinationUris.isTopic(source);
+        String name = AdminCommandOptions.requireName(source);
+        boolean isTopic = DestinationUriParser.isTopic(source);
         if (isTopic && target == null) {
             throw usage("replaying a topic requires --to-queue: source=" + source);
         } else if (isAnew && replay != null) {
@@ -143,7 +143,7 @@ final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
         Instant start = from == null ? Instant.EPOCH : time("--from", from, now);
         Instant end = to == null ? null : time("--to", to, now);
         return new Replay(
-                !isTopic, name, start, end, selector, target == null ? name : AdminOptions.queueName(toUri(target)));
+                !isTopic, name, start, end, selector, target == null ? name : AdminCommandOptions.queueName(toUri(target)));
     }
 
     /** {@code --to-queue} is always a queue, so its scheme is optional. */

@@ -1,6 +1,6 @@
 package io.epona.server.message;
 
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -47,7 +47,7 @@ final class MessagesRescheduleCommand implements Callable<Integer>, VerboseComma
     private DelayedMessageOptions selection;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -56,11 +56,11 @@ final class MessagesRescheduleCommand implements Callable<Integer>, VerboseComma
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String name = AdminOptions.queueName(queue);
+        String name = AdminCommandOptions.queueName(queue);
         String selector = selection.selector();
         long limit = selection.limit();
         Instant due = due();
-        return new BulkMessageRunner(spec.commandLine(), options, "rescheduled")
+        return new BulkMessageOperationRunner(spec.commandLine(), options, "rescheduled")
                 .run((admin, progress) -> admin.delayed(name).reschedule(selector, due, limit, progress));
     }
 

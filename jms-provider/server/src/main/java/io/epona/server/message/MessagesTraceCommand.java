@@ -1,8 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.ReportPrinter;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -33,7 +33,7 @@ final class MessagesTraceCommand implements Callable<Integer>, VerboseCommand {
     private String id;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -44,7 +44,7 @@ final class MessagesTraceCommand implements Callable<Integer>, VerboseCommand {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new ReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
+            new CliReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
                     .print(admin, options);
         }
         return CliExitCode.OK;

@@ -5,11 +5,11 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
-import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.InterruptHook;
-import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.DestinationUriParser;
+import io.epona.server.shell.CliInterruptHook;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -70,7 +70,7 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
     private String clientId;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {
@@ -87,11 +87,11 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "received");
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
-                StandardStreams.of(spec).out(),
+                CliStandardStreams.of(spec).out(),
                 progress,
                 count == null ? Long.MAX_VALUE : count,
                 isFollowing ? Long.MAX_VALUE : timeoutMs);
-        InterruptHook interruption = InterruptHook.arm(reception::stop);
+        CliInterruptHook interruption = CliInterruptHook.arm(reception::stop);
         try (Connection open = connection.connect()) {
             if (clientId != null) {
                 open.setClientID(clientId);
@@ -108,7 +108,7 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
 
     private MessageConsumer consumer(Session session, String destination) throws JMSException {
         return subscription == null
-                ? session.createConsumer(DestinationUris.of(session, destination))
-                : session.createDurableConsumer((Topic) DestinationUris.of(session, destination), subscription);
+                ? session.createConsumer(DestinationUriParser.of(session, destination))
+                : session.createDurableConsumer((Topic) DestinationUriParser.of(session, destination), subscription);
     }
 }

@@ -5,13 +5,13 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
-import io.epona.server.shell.DestinationUris;
-import io.epona.server.shell.InterruptHook;
-import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.DestinationUriParser;
+import io.epona.server.shell.CliInterruptHook;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.text.MessageBodySource;
+import io.epona.server.text.CliMessageBodySource;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -72,7 +72,7 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
     private Mode mode;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     private static final class Input {
         @Option(
@@ -113,18 +113,18 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
         String destination = connection.destination();
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "sent");
-        InterruptHook interruption = InterruptHook.arm(progress::finish);
-        try (MessageBodySource source = source();
+        CliInterruptHook interruption = CliInterruptHook.arm(progress::finish);
+        try (CliMessageBodySource source = source();
                 Connection open = connection.connect();
                 Session session =
                         open.createSession(isTransacted() ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
-                MessageProducer producer = session.createProducer(DestinationUris.of(session, destination))) {
+                MessageProducer producer = session.createProducer(DestinationUriParser.of(session, destination))) {
             producer.setDeliveryMode(isNonPersistent ? DeliveryMode.NON_PERSISTENT : DeliveryMode.PERSISTENT);
             producer.setDeliveryDelay(delayMs);
-            SendConfirmationTracker result = new SendConfirmationTracker(progress);
-            InputLineSender sender = isTransacted()
-                    ? new TransactedLineSender(session, producer, result, mode.batch)
-                    : new WindowedLineSender(producer, result, window());
+            CliSendConfirmationTracker result = new CliSendConfirmationTracker(progress);
+            CliLineSender sender = isTransacted()
+                    ? new CliTransactedLineSender(session, producer, result, mode.batch)
+                    : new CliAsyncLineSender(producer, result, window());
             progress.start();
             sendAll(source, session, sender, result);
             progress.finish();
@@ -136,7 +136,7 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
     }
 
     private static void sendAll(
-            MessageBodySource source, Session session, InputLineSender sender, SendConfirmationTracker result)
+            CliMessageBodySource source, Session session, CliLineSender sender, CliSendConfirmationTracker result)
             throws JMSException, IOException, InterruptedException {
         try {
             String body = source.next();
@@ -149,13 +149,13 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
         }
     }
 
-    private MessageBodySource source() throws IOException {
+    private CliMessageBodySource source() throws IOException {
         if (input != null && input.count != null) {
-            return MessageBodySource.generated(input.count, size);
+            return CliMessageBodySource.generated(input.count, size);
         }
         return input == null
-                ? MessageBodySource.input(StandardStreams.of(spec).in())
-                : MessageBodySource.file(input.file);
+                ? CliMessageBodySource.input(CliStandardStreams.of(spec).in())
+                : CliMessageBodySource.file(input.file);
     }
 
     private boolean isTransacted() {

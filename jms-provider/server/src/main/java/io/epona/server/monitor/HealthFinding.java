@@ -44,7 +44,7 @@ public record HealthFinding(String subject, String problem, String remedy) {
     /** Returns the problems that a snapshot shows, most severe first. */
     public static List<HealthFinding> in(BrokerStatusSnapshot view) {
         List<HealthFinding> findings = new ArrayList<>();
-        view.cluster().map(ClusterFindings::in).ifPresent(findings::addAll);
+        view.cluster().map(ClusterHealthFindings::in).ifPresent(findings::addAll);
         addBroker(view.status(), findings);
         view.slowConsumers().stream()
                 .collect(Collectors.groupingBy(

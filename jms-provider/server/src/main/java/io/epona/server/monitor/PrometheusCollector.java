@@ -72,7 +72,7 @@ public final class PrometheusCollector {
     /** The metrics that every node of a cluster has, with or without a broker. */
     public static List<MetricSnapshot> of(ClusterView view) {
         Member self = view.self();
-        Map<String, Object> node = new HashMap<>(ClusterFields.of(view));
+        Map<String, Object> node = new HashMap<>(ClusterStatusJsonFields.of(view));
         node.put("term", self.term());
         node.put("logPosition", self.commitPosition());
         node.put("memberCount", (long) view.members().size());
@@ -89,7 +89,7 @@ public final class PrometheusCollector {
                         .toList(),
                 roles.stream().map(role -> Labels.of("role", role.label())).toList()));
         List<Map<String, Object>> members = view.members().stream()
-                .map(member -> ClusterFields.of(view, member))
+                .map(member -> ClusterStatusJsonFields.of(view, member))
                 .toList();
         List<Labels> labels = view.members().stream()
                 .map(member -> Labels.of("member", Integer.toString(member.node())))

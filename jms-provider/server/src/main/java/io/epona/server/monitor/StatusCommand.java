@@ -1,12 +1,12 @@
 package io.epona.server.monitor;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
-import io.epona.server.text.AlignedTable;
+import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class StatusCommand implements Callable<Integer>, VerboseCommand {
     private CommandSpec spec;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -68,7 +68,7 @@ public final class StatusCommand implements Callable<Integer>, VerboseCommand {
             fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
             out.println(JsonWriter.of(fields));
         } else {
-            AlignedTable table = new AlignedTable("BROKER", options.broker().url());
+            CliTextTable table = new CliTextTable("BROKER", options.broker().url());
             view.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));

@@ -2,7 +2,7 @@ package io.epona.server.schedule;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -54,7 +54,7 @@ final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand 
     private Map<String, String> properties = Map.of();
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -63,7 +63,7 @@ final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand 
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        AdminOptions.requireName(destination);
+        AdminCommandOptions.requireName(destination);
         Schedule schedule = new Schedule(name, cron, zone(), destination, body, properties);
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {

@@ -1,8 +1,8 @@
 package io.epona.server.schedule;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.ReportPrinter;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -25,7 +25,7 @@ final class SchedulesListCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {"NAME", "CRON", "ZONE", "DESTINATION", "NEXT"};
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -36,7 +36,7 @@ final class SchedulesListCommand implements Callable<Integer>, VerboseCommand {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
-            new ReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
+            new CliReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
                     .print(admin, options);
         }
         return CliExitCode.OK;

@@ -17,7 +17,7 @@ public final class DestinationConnectionOptions {
 
     /** @throws CommandFailedException if the destination is malformed */
     public String destination() throws CommandFailedException {
-        if (!DestinationUris.isValid(destination)) {
+        if (!DestinationUriParser.isValid(destination)) {
             throw new CommandFailedException(
                     CliExitCode.USAGE,
                     "destination must be queue://name or topic://name: destination=" + destination,
@@ -27,7 +27,7 @@ public final class DestinationConnectionOptions {
     }
 
     public boolean isTopic() {
-        return DestinationUris.isTopic(destination);
+        return DestinationUriParser.isTopic(destination);
     }
 
     /**

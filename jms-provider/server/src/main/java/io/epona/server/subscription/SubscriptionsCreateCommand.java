@@ -1,7 +1,7 @@
 package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -62,7 +62,7 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, VerboseComm
     private String selector;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {
@@ -75,7 +75,7 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, VerboseComm
         if (!topic.startsWith("topic://")) {
             throw new CommandFailedException(CliExitCode.USAGE, "topic must be topic://name: topic=" + topic, null);
         }
-        String topicName = AdminOptions.requireName(topic);
+        String topicName = AdminCommandOptions.requireName(topic);
         options.applyLogging();
         DurableSubscriptionRequest subscription =
                 new DurableSubscriptionRequest(topicName, name, clientId, isShared, from, selector);

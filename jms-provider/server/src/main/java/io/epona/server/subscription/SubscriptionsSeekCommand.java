@@ -2,7 +2,7 @@ package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.text.Beginning;
-import io.epona.server.shell.AdminOptions;
+import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
@@ -48,7 +48,7 @@ final class SubscriptionsSeekCommand implements Callable<Integer>, VerboseComman
     private String clientId;
 
     @Mixin
-    private AdminOptions options;
+    private AdminCommandOptions options;
 
     @Override
     public boolean isVerbose() {

@@ -17,7 +17,7 @@ public final class JsonWriter {
 
     /** @param value of a type that {@link #write} accepts */
     public static String of(Object value) {
-        return StreamedText.join(out -> write(value, out));
+        return LazilyGeneratedText.join(out -> write(value, out));
     }
 
     /** Returns a JSON string. Control characters are escaped, including the C1 range that some terminals interpret. */
@@ -28,7 +28,7 @@ public final class JsonWriter {
     /**
      * Writes a value without building its JSON in memory. NaN and infinities, which JSON lacks, become strings.
      *
-     * @param value a map with names as keys, a list, a number, a boolean, a string, a {@link StreamedText} or null
+     * @param value a map with names as keys, a list, a number, a boolean, a string, a {@link LazilyGeneratedText} or null
      */
     public static void write(Object value, TextSink out) throws IOException {
         if (value instanceof Map<?, ?> map) {
@@ -52,7 +52,7 @@ public final class JsonWriter {
         } else if (isLiteral(value)) {
             out.write(String.valueOf(value));
         } else {
-            StreamedText text = value instanceof StreamedText streamed ? streamed : StreamedText.of(value.toString());
+            LazilyGeneratedText text = value instanceof LazilyGeneratedText streamed ? streamed : LazilyGeneratedText.of(value.toString());
             out.write("\"");
             text.writeTo((part, offset, length) -> escape(part, offset, offset + length, out));
             out.write("\"");

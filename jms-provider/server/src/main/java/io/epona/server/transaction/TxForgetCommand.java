@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
         versionProvider = CliVersionProvider.class)
 final class TxForgetCommand implements Callable<Integer>, VerboseCommand {
     @Mixin
-    private XaDecisionOptions decision;
+    private XaResolveCommandOptions decision;
 
     @Override
     public boolean isVerbose() {

@@ -5,7 +5,7 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.LogOptions;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -34,13 +34,13 @@ final class TxListCommand implements Callable<Integer>, VerboseCommand {
     private CommandSpec spec;
 
     @Mixin
-    private XaCommandSupport tool;
+    private XaAdminCommandRunner tool;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     @Mixin
-    private LogOptions log;
+    private CliLoggingOptions log;
 
     @Override
     public boolean isVerbose() {

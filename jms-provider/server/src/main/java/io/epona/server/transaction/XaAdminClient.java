@@ -1,6 +1,6 @@
 package io.epona.server.transaction;
 
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.xa.XaBranchInfo;
@@ -14,10 +14,10 @@ import java.util.Map;
 import javax.transaction.xa.XAException;
 
 /** Lists and resolves a broker's XA branches, on a new connection for each call. Thread-safe; blocks. */
-public record XaAdminClient(ConnectTarget way) {
+public record XaAdminClient(BrokerUriAndCredentials way) {
     /** Creates a client for a broker; a null user means anonymous access. */
     public static XaAdminClient of(EponaUri uri, String user, String password) throws JMSException {
-        return new XaAdminClient(new ConnectTarget(uri, Credentials.of(user, password)));
+        return new XaAdminClient(new BrokerUriAndCredentials(uri, Credentials.of(user, password)));
     }
 
     private ResumableConnection connect() throws JMSException {

@@ -7,7 +7,7 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PasswordReader;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliStandardStreams;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -96,7 +96,7 @@ final class UsersAddCommand implements Callable<Integer> {
         } else if (passwordFile != null) {
             return PasswordReader.ofFile(passwordFile);
         } else if (console == null) {
-            return PasswordReader.ofInput(StandardStreams.of(spec).in());
+            return PasswordReader.ofInput(CliStandardStreams.of(spec).in());
         }
         String password = PasswordReader.ofConsole(console, "Password for " + name);
         if (!password.equals(PasswordReader.ofConsole(console, "Repeat password"))) {

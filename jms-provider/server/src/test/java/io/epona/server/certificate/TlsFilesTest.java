@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class TlsFilesTest {
     private static final String KEY = "-----BEGIN PRIVATE KEY-----";
-    private static final char[] PASSWORD = Keytool.PASSWORD.toCharArray();
+    private static final char[] PASSWORD = KeytoolRunner.PASSWORD.toCharArray();
 
     @TempDir
     static Path directory;
@@ -49,7 +49,7 @@ class TlsFilesTest {
         ec = Files.readString(authority.issue("ec", "CN=ec", 2, "-groupname", "secp256r1"));
         rsa = Files.readString(authority.issue("rsa", "CN=rsa", 2, "-keyalg", "RSA", "-keysize", "2048"));
         password =
-                Files.writeString(directory.resolve("password"), Keytool.PASSWORD + "\nwhat follows is for people\n");
+                Files.writeString(directory.resolve("password"), KeytoolRunner.PASSWORD + "\nwhat follows is for people\n");
     }
 
     private static Path file(String name, String text) throws Exception {

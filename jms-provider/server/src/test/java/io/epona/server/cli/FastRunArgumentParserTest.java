@@ -55,7 +55,7 @@ class FastRunArgumentParserTest {
         String[] options = Stream.concat(Arrays.stream(line.split(" ")).skip(1), Stream.of("--print-config"))
                 .toArray(String[]::new);
 
-        int exitCode = new CommandLine(new RunCommand())
+        int exitCode = new CommandLine(new RunBrokerCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setOut(new PrintWriter(out))
                 .execute(options);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.system.jvm.QuickJvm;
-import io.epona.testing.LogFailureDetector;
+import io.epona.testing.TestLogFailureDetector;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -219,7 +219,7 @@ public final class CliProcess implements AutoCloseable {
         private void read(InputStream input) {
             try (BufferedReader text = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
                 for (String line = text.readLine(); line != null; line = text.readLine()) {
-                    LogFailureDetector.check(line);
+                    TestLogFailureDetector.check(line);
                     add(line);
                 }
             } catch (IOException e) {

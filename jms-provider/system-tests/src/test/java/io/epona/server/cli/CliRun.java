@@ -2,7 +2,7 @@ package io.epona.server.cli;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.CliStandardStreams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -20,8 +20,8 @@ public record CliRun(int exitCode, List<String> out, List<String> err) {
     public static CliRun run(String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
-        StandardStreams streams =
-                new StandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
+        CliStandardStreams streams =
+                new CliStandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
         // A command sets the log level for the whole JVM.
         Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
         Level level = logger.getLevel();

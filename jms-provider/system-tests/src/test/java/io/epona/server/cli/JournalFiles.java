@@ -7,10 +7,10 @@ import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.JournalConfig;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import io.epona.journal.SegmentJournal;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -118,7 +118,7 @@ public final class JournalFiles {
                 .segmentLength(SMALL_SEGMENT)
                 .build();
         try (SegmentJournal journal = SegmentJournal.open(config, view -> {}, new NoListener())) {
-            JournalInspection.open(journal()).read(new Appender(journal));
+            ReadOnlyJournalInspector.open(journal()).read(new Appender(journal));
         }
         return copy;
     }
@@ -215,24 +215,24 @@ public final class JournalFiles {
     /** Makes every record a group of its own. */
     private record Appender(SegmentJournal journal) implements JournalVisitor {
         @Override
-        public void onRecord(RecordView view) {
+        public void onRecord(JournalRecordView view) {
             MutableDirectBuffer buffer = journal.claim(view.type(), view.version(), view.length());
             buffer.putBytes(journal.claimOffset(), view.buffer(), view.offset(), view.length());
             journal.commit(true);
         }
 
         @Override
-        public void onBatch(RecordView view, long syncedPosition) {
+        public void onBatch(JournalRecordView view, long syncedPosition) {
             // The copy has its own.
         }
 
         @Override
-        public void onDamage(JournalDamage damage) {
+        public void onDamage(JournalDamagedRange damage) {
             throw new AssertionError(damage.toString());
         }
 
         @Override
-        public void onLost(RecordView view, boolean isIntact) {
+        public void onLost(JournalRecordView view, boolean isIntact) {
             throw new AssertionError("lost: position=" + view.position());
         }
     }

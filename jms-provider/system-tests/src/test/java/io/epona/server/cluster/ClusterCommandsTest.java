@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.epona.broker.EponaBroker;
-import io.epona.broker.users.AuditLog;
+import io.epona.broker.users.SecurityAuditLog;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
@@ -101,7 +101,7 @@ class ClusterCommandsTest {
         HttpBrokerFixture.addUser(users, "ops", "admin");
         String as = " --password-file " + Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD)
                 + " --user ";
-        Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+        Logger audit = (Logger) LoggerFactory.getLogger(SecurityAuditLog.LOGGER_NAME);
         Level level = audit.getLevel();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

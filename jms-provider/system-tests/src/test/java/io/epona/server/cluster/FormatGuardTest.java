@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliRun;
@@ -35,7 +35,7 @@ class FormatGuardTest {
 
     @BeforeEach
     void startNodes() throws IOException {
-        cluster.advertise(EffectsFormat.BASELINE);
+        cluster.advertise(EffectsSchemaVersions.BASELINE);
         nodes = new InMemoryNodes(
                 directory, cluster, builder -> builder.journal(journal -> journal.segmentLength(SEGMENT_LENGTH)));
         nodes.elect(0);
@@ -51,26 +51,26 @@ class FormatGuardTest {
         passUntilCompacted();
         nodes.elect(1);
 
-        assertEquals(EffectsFormat.BASELINE, leadersVersion());
+        assertEquals(EffectsSchemaVersions.BASELINE, leadersVersion());
         nodes.awaitSame();
         for (int node = 0; node < InMemoryNodes.COUNT; node++) {
-            assertEquals(EffectsFormat.BASELINE, cluster.activeEffectsVersion(node));
+            assertEquals(EffectsSchemaVersions.BASELINE, cluster.activeEffectsVersion(node));
         }
     }
 
     @Test
     void shouldActivateOnAllNodesWithoutTraffic() {
-        cluster.advertise(EffectsFormat.SUPPORTED);
+        cluster.advertise(EffectsSchemaVersions.SUPPORTED);
 
         awaitActivated();
     }
 
     @Test
     void shouldKeepTheVersionThroughCompactionRestartAndFailover() throws Exception {
-        cluster.advertise(EffectsFormat.SUPPORTED);
+        cluster.advertise(EffectsSchemaVersions.SUPPORTED);
         awaitActivated();
         // As when a node is down.
-        cluster.advertise(EffectsFormat.BASELINE);
+        cluster.advertise(EffectsSchemaVersions.BASELINE);
         passUntilCompacted();
         nodes.awaitSame();
 
@@ -80,14 +80,14 @@ class FormatGuardTest {
             assertTrue(hasActivation(node), "node " + node);
             nodes.start(node);
             nodes.elect(node);
-            assertEquals(EffectsFormat.SUPPORTED, leadersVersion());
+            assertEquals(EffectsSchemaVersions.SUPPORTED, leadersVersion());
         }
     }
 
     private void awaitActivated() {
         InMemoryNodes.await(
                 () -> IntStream.range(0, InMemoryNodes.COUNT)
-                        .allMatch(node -> cluster.activeEffectsVersion(node) == EffectsFormat.SUPPORTED),
+                        .allMatch(node -> cluster.activeEffectsVersion(node) == EffectsSchemaVersions.SUPPORTED),
                 "all nodes have activated the version");
     }
 

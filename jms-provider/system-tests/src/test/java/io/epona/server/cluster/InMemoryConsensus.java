@@ -1,11 +1,11 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.replica.BatchAssembler;
+import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ public final class InMemoryConsensus {
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Map<Integer, EpochClock> clocks = new ConcurrentHashMap<>();
     private final Map<Integer, String> alarms = new HashMap<>();
-    private volatile int commonEffectsVersion = EffectsFormat.SUPPORTED;
+    private volatile int commonEffectsVersion = EffectsSchemaVersions.SUPPORTED;
     private long term;
     private int leader = NOBODY;
     private int deaf = NOBODY;
@@ -140,7 +140,7 @@ public final class InMemoryConsensus {
                     isHeard ? term : -1,
                     isHeard ? length : 0,
                     isHeard ? 0 : SILENCE_MS,
-                    isHeard ? EffectsFormat.SUPPORTED : 0,
+                    isHeard ? EffectsSchemaVersions.SUPPORTED : 0,
                     isHeard ? commonEffectsVersion : 0,
                     false,
                     alarms.getOrDefault(node, "")));
@@ -224,7 +224,7 @@ public final class InMemoryConsensus {
 
         private void follow() {
             Random snapshots = new Random(number);
-            BatchAssembler order = new BatchAssembler();
+            ReplicationBatchAssembler order = new ReplicationBatchAssembler();
             NioBuffer buffer = new NioBuffer();
             try {
                 Entry entry = take(0, this);
@@ -242,7 +242,7 @@ public final class InMemoryConsensus {
                     }
                     if (snapshots.nextInt(SNAPSHOT_SPACING) == 0) {
                         byte[] snapshot = order.save();
-                        order = new BatchAssembler();
+                        order = new ReplicationBatchAssembler();
                         order.restore(snapshot);
                     }
                     entry = take(next, this);

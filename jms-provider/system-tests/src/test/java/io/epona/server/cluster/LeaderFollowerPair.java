@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
-import io.epona.broker.inspect.EffectReader;
-import io.epona.broker.inspect.IntactGroupReader;
+import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.inspect.QueueContentSummary;
 import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.journal.JournalDamage;
+import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import java.nio.file.Path;
@@ -143,31 +143,31 @@ public final class LeaderFollowerPair {
 
     private static JournalContentSummary tally(Path data) throws Exception {
         try (DamageTolerantJournal journal = DamageTolerantJournal.open(data.resolve("journal"), null)) {
-            return new IntactGroupReader(journal.inspection()).read(Content::new).tally;
+            return new IntactJournalGroupReader(journal.inspection()).read(Content::new).tally;
         }
     }
 
     private static final class Content implements JournalVisitor {
-        private final EffectReader reader = new EffectReader(false);
+        private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
         private final JournalContentSummary tally = new JournalContentSummary();
 
         @Override
-        public void onRecord(RecordView view) {
+        public void onRecord(JournalRecordView view) {
             tally.add(reader.describe(view), view.position(), view.recordLength());
         }
 
         @Override
-        public void onBatch(RecordView view, long syncedPosition) {
+        public void onBatch(JournalRecordView view, long syncedPosition) {
             // Irrelevant to messages.
         }
 
         @Override
-        public void onDamage(JournalDamage damage) {
+        public void onDamage(JournalDamagedRange damage) {
             throw new AssertionError(damage.toString());
         }
 
         @Override
-        public void onLost(RecordView view, boolean isIntact) {
+        public void onLost(JournalRecordView view, boolean isIntact) {
             // Damage was reported before.
         }
     }

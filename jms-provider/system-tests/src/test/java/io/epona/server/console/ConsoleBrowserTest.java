@@ -89,7 +89,7 @@ class ConsoleBrowserTest {
     void shouldShowProblemsOnTheFirstScreen() throws Exception {
         HttpRoute troubled = new HttpRoute("GET", "/api/overview", request -> {
             BrokerStatusSnapshot view = BrokerStatusSnapshot.of(request.login().admin());
-            return BrokerApi.overview(trouble(view));
+            return ConsoleBrokerApi.overview(trouble(view));
         });
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null, troubled).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cluster.MonitoredNodes;
-import io.epona.server.http.HandlerResponse;
+import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.http.HttpRoute;
 import jakarta.jms.JMSConsumer;
@@ -285,7 +285,7 @@ class ConsoleRoutesTest {
         assertTrue(count >= 5, "names=" + count);
     }
 
-    private static String bodyOf(HandlerResponse answer) throws IOException, JMSException {
+    private static String bodyOf(HttpHandlerResponse answer) throws IOException, JMSException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         answer.content().writeTo(body);
         return body.toString(StandardCharsets.UTF_8);

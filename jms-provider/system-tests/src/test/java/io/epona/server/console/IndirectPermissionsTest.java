@@ -10,7 +10,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.epona.broker.users.AuditLog;
+import io.epona.broker.users.SecurityAuditLog;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
@@ -202,7 +202,7 @@ class IndirectPermissionsTest {
             }
         };
         appender.start();
-        Logger audit = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+        Logger audit = (Logger) LoggerFactory.getLogger(SecurityAuditLog.LOGGER_NAME);
         Level level = audit.getLevel();
         audit.setLevel(Level.INFO);
         audit.addAppender(appender);

@@ -63,8 +63,8 @@ class ResponseStreamingTest {
         }
     }
 
-    private static HandlerResponse text(HandlerResponse.Body body) {
-        return new HandlerResponse(200, "text/plain", body, Map.of());
+    private static HttpHandlerResponse text(HttpHandlerResponse.Body body) {
+        return new HttpHandlerResponse(200, "text/plain", body, Map.of());
     }
 
     private static String digits(int size) {

@@ -8,7 +8,7 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalSegment;
 import io.epona.protocol.Durability;
 import io.epona.server.cli.CliRun;
@@ -72,7 +72,7 @@ class MissingSegmentTest {
     }
 
     private List<JournalSegment> segments() throws Exception {
-        return JournalInspection.open(journal()).segments();
+        return ReadOnlyJournalInspector.open(journal()).segments();
     }
 
     private static CliRun verify(Path data) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epona.cluster.AeronAgreement;
 import io.epona.system.fault.Fault.Needs;
 import io.epona.system.jvm.QuickJvm;
-import io.epona.testing.LogFailureDetector;
+import io.epona.testing.TestLogFailureDetector;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -90,7 +90,7 @@ class ClusterFaultSystemTest {
                     System.out.println(line);
                 }
                 file.println(line);
-                LogFailureDetector.check(line);
+                TestLogFailureDetector.check(line);
                 if (line.contains("FAILED")) {
                     failures.add(line);
                 }

@@ -1,11 +1,11 @@
 package io.epona.system.fault;
 
 import io.epona.system.model.ProcessDriver;
-import io.epona.testing.driver.BrokerDriver;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.ModelTestBrokerDriver;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelViolation;
-import io.epona.testing.scenario.ModelCheck;
+import io.epona.testing.scenario.ModelTestRunner;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -16,8 +16,8 @@ import java.util.stream.LongStream;
 /** The model-based test as a part of a round. */
 final class FaultModelRun {
     /** Without the settings that would apply to the ledger's queues, too. */
-    private static final Set<Feature> FEATURES = ProcessDriver.FEATURES.stream()
-            .filter(feature -> feature != Feature.PATTERN_SETTINGS && feature != Feature.NO_AUTO_CREATE)
+    private static final Set<ModelTestFeature> FEATURES = ProcessDriver.FEATURES.stream()
+            .filter(feature -> feature != ModelTestFeature.PATTERN_SETTINGS && feature != ModelTestFeature.NO_AUTO_CREATE)
             .collect(Collectors.toUnmodifiableSet());
 
     private static final int OPERATIONS_PER_FAULT = 12;
@@ -29,18 +29,18 @@ final class FaultModelRun {
     /** The first seed from this one on whose model has both restarts and crashes, so that it meets faults. */
     static long nextSeed(long first) {
         return LongStream.iterate(first, seed -> seed + 1)
-                .filter(seed -> featuresOf(seed).containsAll(Set.of(Feature.RESTARTS, Feature.CRASHES)))
+                .filter(seed -> featuresOf(seed).containsAll(Set.of(ModelTestFeature.RESTARTS, ModelTestFeature.CRASHES)))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static Set<Feature> featuresOf(long seed) {
-        Set<Feature> features = EnumSet.noneOf(Feature.class);
-        Function<BrokerSetup, BrokerDriver> probe = setup -> {
+    private static Set<ModelTestFeature> featuresOf(long seed) {
+        Set<ModelTestFeature> features = EnumSet.noneOf(ModelTestFeature.class);
+        Function<ModelTestBrokerSetup, ModelTestBrokerDriver> probe = setup -> {
             features.addAll(setup.features());
             throw new CancellationException("only the setup is wanted");
         };
-        new ModelCheck(probe, FEATURES, 0, 0).trace(seed);
+        new ModelTestRunner(probe, FEATURES, 0, 0).trace(seed);
         return features;
     }
 
@@ -48,7 +48,7 @@ final class FaultModelRun {
     static void run(long seed, FaultInjector injector, int faultCount) {
         int operations = Math.max(MIN_OPERATIONS, Math.min(MAX_OPERATIONS, OPERATIONS_PER_FAULT * faultCount));
         try {
-            new ModelCheck(setup -> new ProcessDriver(injector), FEATURES, operations, 0).run(seed);
+            new ModelTestRunner(setup -> new ProcessDriver(injector), FEATURES, operations, 0).run(seed);
         } catch (AssertionError e) {
             if (!(e.getCause() instanceof ModelViolation) || !injector.hadUnplannedFailover()) {
                 throw e;

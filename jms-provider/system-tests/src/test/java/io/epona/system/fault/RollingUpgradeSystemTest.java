@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.epona.broker.store.EffectsFormat;
+import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.demo.LedgerLoad;
 import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
@@ -108,7 +108,7 @@ class RollingUpgradeSystemTest {
         NodeJournalChecks.awaitReplication(cluster, traffic);
         assertEquals(OLD_EFFECTS_VERSION, effectsVersion(), "activated while a node has the old release");
         restart(leader, false);
-        cluster.await("the new format is active", () -> effectsVersion() == EffectsFormat.SUPPORTED);
+        cluster.await("the new format is active", () -> effectsVersion() == EffectsSchemaVersions.SUPPORTED);
         cluster.awaitRejoin();
         restart(cluster.leader(), false);
     }

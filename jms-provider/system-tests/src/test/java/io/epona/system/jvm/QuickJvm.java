@@ -2,7 +2,7 @@ package io.epona.system.jvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.demo.JitOptions;
+import io.epona.demo.ChildJvmJitOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,7 +62,7 @@ public final class QuickJvm {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<String> options = new ArrayList<>(JitOptions.inherited());
+        List<String> options = new ArrayList<>(ChildJvmJitOptions.inherited());
         options.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-cp", CLASS_PATH));
         return options;
     }
@@ -118,7 +118,7 @@ public final class QuickJvm {
 
     private static void run(Path work, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(JAVA));
-        command.addAll(JitOptions.inherited());
+        command.addAll(ChildJvmJitOptions.inherited());
         command.addAll(List.of(arguments));
         Path log = work.resolve("log");
         Process process = new ProcessBuilder(command)

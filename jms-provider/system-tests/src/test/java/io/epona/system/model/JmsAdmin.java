@@ -6,13 +6,13 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
-import io.epona.testing.driver.AdminDriver;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.DestinationState;
-import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelTestAdminDriver;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ScheduleSpec;
+import io.epona.testing.driver.ModelScheduleSpec;
 import jakarta.jms.Connection;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -26,7 +26,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Performs the model's administrative operations through {@link EponaAdmin}. */
-final class JmsAdmin implements AdminDriver {
+final class JmsAdmin implements ModelTestAdminDriver {
     private static final LongConsumer NO_PROGRESS = count -> {};
 
     /** Never due during a run, unless that is at midnight before a leap day. */
@@ -45,12 +45,12 @@ final class JmsAdmin implements AdminDriver {
         this.clock = clock;
     }
 
-    private static String uri(DestinationAddress address) {
+    private static String uri(ModelDestinationName address) {
         return (address.isTopic() ? "topic://" : "queue://") + address.name();
     }
 
     @Override
-    public DriverResponse create(DestinationAddress destination) {
+    public ModelTestBrokerResponse create(ModelDestinationName destination) {
         return JmsCall.attempt(
                 destination.isTopic()
                         ? () -> admin.createTopic(destination.name())
@@ -58,14 +58,14 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse delete(DestinationAddress destination, boolean isForced, Set<Integer> closed) {
+    public ModelTestBrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
         String name = destination.name();
         return JmsCall.count(
                 () -> destination.isTopic() ? admin.deleteTopic(name, isForced) : admin.deleteQueue(name, isForced));
     }
 
     @Override
-    public DriverResponse setProperties(DestinationAddress destination, Map<String, String> changes) {
+    public ModelTestBrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes) {
         return JmsCall.attempt(
                 destination.isTopic()
                         ? () -> admin.setTopicProperties(destination.name(), true, changes)
@@ -73,19 +73,19 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse purge(DestinationAddress queue, ModelSelector selector, int limit) {
+    public ModelTestBrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit) {
         return JmsCall.count(() ->
                 admin.purge(queue.name(), selector.text(), limit, NO_PROGRESS).count());
     }
 
     @Override
-    public DriverResponse move(DestinationAddress queue, DestinationAddress target, ModelSelector selector, int limit) {
+    public ModelTestBrokerResponse move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         return JmsCall.count(() -> admin.move(queue.name(), target.name(), selector.text(), limit, NO_PROGRESS)
                 .count());
     }
 
     @Override
-    public DriverResponse reschedule(DestinationAddress queue, ModelSelector selector, long dueMs) {
+    public ModelTestBrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
         DelayedMessages delayed = JmsCall.get(() -> admin.delayed(queue.name()));
         Instant due = dueMs == 0 ? null : clock.future(dueMs);
         return JmsCall.count(() -> (dueMs < 0
@@ -95,20 +95,20 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse replay(
-            DestinationAddress source, DestinationAddress target, ModelSelector selector, long fromMs, long toMs) {
+    public ModelTestBrokerResponse replay(
+            ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
         Replay replay =
                 new Replay(!source.isTopic(), source.name(), clock.start(), null, selector.text(), target.name());
         return JmsCall.count(() -> admin.replay(replay, NO_PROGRESS));
     }
 
     @Override
-    public DriverResponse seek(String clientId, String subscription, long fromMs) {
+    public ModelTestBrokerResponse seek(String clientId, String subscription, long fromMs) {
         return JmsCall.attempt(() -> admin.seek(clientId, subscription, clock.point(fromMs)));
     }
 
     @Override
-    public DriverResponse createSchedule(ScheduleSpec schedule) {
+    public ModelTestBrokerResponse createSchedule(ModelScheduleSpec schedule) {
         return JmsCall.attempt(() -> admin.createSchedule(new Schedule(
                 schedule.name(),
                 SELDOM,
@@ -119,26 +119,26 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public DriverResponse deleteSchedule(String name) {
+    public ModelTestBrokerResponse deleteSchedule(String name) {
         return JmsCall.attempt(() -> admin.deleteSchedule(name));
     }
 
     @Override
-    public Map<DestinationAddress, DestinationState> destinations() {
-        Map<DestinationAddress, DestinationState> states = new HashMap<>();
+    public Map<ModelDestinationName, ModelTestObservedDestination> destinations() {
+        Map<ModelDestinationName, ModelTestObservedDestination> states = new HashMap<>();
         for (DestinationInfo info : JmsCall.get(() -> admin.destinations(""))) {
             if (info.name().startsWith(ModelBroker.FOREIGN_PREFIX)) {
                 continue;
             }
             states.put(
-                    new DestinationAddress(info.name(), !info.isQueue()),
-                    new DestinationState(info.messages(), info.inFlight(), info.delayed(), info.properties()));
+                    new ModelDestinationName(info.name(), !info.isQueue()),
+                    new ModelTestObservedDestination(info.messages(), info.inFlight(), info.delayed(), info.properties()));
         }
         return states;
     }
 
     @Override
-    public Map<String, Long> subscriptions(DestinationAddress topic) {
+    public Map<String, Long> subscriptions(ModelDestinationName topic) {
         return JmsCall.get(() -> admin.subscriptions(topic.name())).stream()
                 .collect(Collectors.toMap(info -> info.clientId() + "/" + info.name(), info -> info.messages()));
     }
@@ -149,7 +149,7 @@ final class JmsAdmin implements AdminDriver {
     }
 
     @Override
-    public void readReports(DestinationAddress destination, ModelMessage message) {
+    public void readReports(ModelDestinationName destination, ModelMessage message) {
         for (String report : List.of("status", "destinations", "connections", "consumers", "schedules")) {
             rows(report, "");
         }

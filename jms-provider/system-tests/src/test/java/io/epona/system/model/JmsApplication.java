@@ -4,7 +4,7 @@ import io.epona.jms.EponaJms;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelSessionId;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
@@ -30,7 +30,7 @@ final class JmsApplication implements AutoCloseable {
     final String name;
 
     private final List<FrameProxy> proxies = new ArrayList<>();
-    private final Map<SessionId.Mode, Session> sessions = new EnumMap<>(SessionId.Mode.class);
+    private final Map<ModelSessionId.Mode, Session> sessions = new EnumMap<>(ModelSessionId.Mode.class);
     private final XAResource resource;
     private int branchCount;
     private boolean isInBranch;
@@ -48,19 +48,19 @@ final class JmsApplication implements AutoCloseable {
         }
         XASession xa = connection.createXASession();
         resource = xa.getXAResource();
-        sessions.put(SessionId.Mode.XA, xa);
-        sessions.put(SessionId.Mode.TRANSACTED, connection.createSession(Session.SESSION_TRANSACTED));
-        sessions.put(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE, connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE));
+        sessions.put(ModelSessionId.Mode.XA, xa);
+        sessions.put(ModelSessionId.Mode.TRANSACTED, connection.createSession(Session.SESSION_TRANSACTED));
+        sessions.put(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE, connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE));
         connection.start();
     }
 
-    Session session(SessionId.Mode mode) {
+    Session session(ModelSessionId.Mode mode) {
         return sessions.get(mode);
     }
 
     /** The session, for sending or receiving; an XA session works on a branch from now on. */
-    Session working(SessionId.Mode mode) throws XAException {
-        if (mode == SessionId.Mode.XA && !isInBranch) {
+    Session working(ModelSessionId.Mode mode) throws XAException {
+        if (mode == ModelSessionId.Mode.XA && !isInBranch) {
             resource.start(xid(branch()), XAResource.TMNOFLAGS);
             isInBranch = true;
         }
@@ -77,7 +77,7 @@ final class JmsApplication implements AutoCloseable {
 
     /** Ends the branch, which the caller completes. */
     BranchXid endBranch() throws XAException {
-        working(SessionId.Mode.XA);
+        working(ModelSessionId.Mode.XA);
         BranchXid xid = xid(branch());
         isInBranch = false;
         branchCount++;

@@ -1,6 +1,6 @@
 package io.epona.system.model;
 
-import io.epona.testing.driver.DriverResponse;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import javax.transaction.xa.XAException;
@@ -33,17 +33,17 @@ interface JmsCall<T> {
     }
 
     /** Makes a call that the broker may reject, and that yields a count. */
-    static DriverResponse count(JmsCall<Long> call) {
+    static ModelTestBrokerResponse count(JmsCall<Long> call) {
         return get(() -> {
             try {
-                return new DriverResponse(call.call(), null);
+                return new ModelTestBrokerResponse(call.call(), null);
             } catch (JMSException | XAException e) {
-                return DriverResponse.rejected(e.toString());
+                return ModelTestBrokerResponse.rejected(e.toString());
             }
         });
     }
 
-    static DriverResponse attempt(Action action) {
+    static ModelTestBrokerResponse attempt(Action action) {
         return count(() -> {
             action.run();
             return 0L;

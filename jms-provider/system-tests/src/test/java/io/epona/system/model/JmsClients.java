@@ -2,16 +2,16 @@ package io.epona.system.model;
 
 import io.epona.jms.EponaJms;
 import io.epona.server.cli.CliRun;
-import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.ConsumerSpec;
-import io.epona.testing.driver.DestinationAddress;
-import io.epona.testing.driver.DriverResponse;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.ModelBranchDecision;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ObservedDelivery;
-import io.epona.testing.driver.SessionId;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelSessionId;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -34,11 +34,11 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** Performs the model's client operations through the JMS API. */
-final class JmsClients implements ClientDriver {
+final class JmsClients implements ModelTestClientDriver {
     private final ModelBroker broker;
     private final JmsMessages messages;
     private final ModelClock clock;
-    private final JmsApplication[] applications = new JmsApplication[SessionId.CLIENTS];
+    private final JmsApplication[] applications = new JmsApplication[ModelSessionId.CLIENTS];
     /** Browses, and acts as the transaction manager in recovery. */
     private final JmsApplication operator;
 
@@ -46,22 +46,22 @@ final class JmsClients implements ClientDriver {
     /** Every message that was received, by the tag of its delivery. */
     private final List<jakarta.jms.Message> received = new ArrayList<>();
 
-    private final List<ObservedDelivery> deliveries = new ArrayList<>();
+    private final List<ModelTestObservedDelivery> deliveries = new ArrayList<>();
     private int applicationCount;
 
-    private record Open(SessionId session, MessageConsumer consumer) {}
+    private record Open(ModelSessionId session, MessageConsumer consumer) {}
 
     JmsClients(ModelBroker broker, JmsMessages messages, ModelClock clock) {
         this.broker = broker;
         this.messages = messages;
         this.clock = clock;
         operator = JmsCall.get(() -> new JmsApplication(broker.ports(), "operator", ""));
-        IntStream.range(0, SessionId.CLIENTS).forEach(this::start);
+        IntStream.range(0, ModelSessionId.CLIENTS).forEach(this::start);
     }
 
     private void start(int client) {
         applications[client] = JmsCall.get(
-                () -> new JmsApplication(broker.ports(), "app" + ++applicationCount, SessionId.clientId(client)));
+                () -> new JmsApplication(broker.ports(), "app" + ++applicationCount, ModelSessionId.clientId(client)));
     }
 
     JmsApplication application(int client) {
@@ -76,13 +76,13 @@ final class JmsClients implements ClientDriver {
         return Stream.concat(Stream.of(applications), Stream.of(operator)).toList();
     }
 
-    private Session session(SessionId id) {
+    private Session session(ModelSessionId id) {
         return applications[id.client()].session(id.mode());
     }
 
     @Override
-    public List<DriverResponse> send(SessionId id, List<ModelMessage> sent) {
-        List<DriverResponse> results = sent.stream()
+    public List<ModelTestBrokerResponse> send(ModelSessionId id, List<ModelMessage> sent) {
+        List<ModelTestBrokerResponse> results = sent.stream()
                 .map(message -> JmsCall.attempt(() -> messages.send(session(id), message, clock.nowMs())))
                 .toList();
         JmsCall.run(applications[id.client()]::roundTrip);
@@ -90,7 +90,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public void sendInTransaction(SessionId id, List<ModelMessage> sent) {
+    public void sendInTransaction(ModelSessionId id, List<ModelMessage> sent) {
         JmsApplication application = applications[id.client()];
         sent.forEach(
                 message -> JmsCall.run(() -> messages.send(application.working(id.mode()), message, clock.nowMs())));
@@ -98,7 +98,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public DriverResponse commit(SessionId id, List<ObservedDelivery> consumed) {
+    public ModelTestBrokerResponse commit(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
         return JmsCall.attempt(() -> {
             switch (id.mode()) {
@@ -109,14 +109,14 @@ final class JmsClients implements ClientDriver {
         });
     }
 
-    private void acknowledge(List<ObservedDelivery> consumed) throws JMSException {
-        for (ObservedDelivery delivery : consumed) {
+    private void acknowledge(List<ModelTestObservedDelivery> consumed) throws JMSException {
+        for (ModelTestObservedDelivery delivery : consumed) {
             received.get((int) delivery.tag()).acknowledge();
         }
     }
 
     @Override
-    public void rollBack(SessionId id, List<ObservedDelivery> seen) {
+    public void rollBack(ModelSessionId id, List<ModelTestObservedDelivery> seen) {
         JmsApplication application = applications[id.client()];
         JmsCall.run(() -> {
             switch (id.mode()) {
@@ -140,32 +140,32 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public String branch(SessionId id) {
+    public String branch(ModelSessionId id) {
         return applications[id.client()].branch();
     }
 
     @Override
-    public DriverResponse prepare(SessionId id, List<ObservedDelivery> consumed) {
+    public ModelTestBrokerResponse prepare(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
         return JmsCall.attempt(() -> application.resource().prepare(application.endBranch()));
     }
 
     @Override
-    public DriverResponse decide(String branch, ModelBranchDecision decision) {
+    public ModelTestBrokerResponse decide(String branch, ModelXaBranchDecision decision) {
         return switch (decision) {
             case COMMIT -> JmsCall.attempt(() -> operator.resource().commit(JmsApplication.xid(branch), false));
             case ROLLBACK -> JmsCall.attempt(() -> operator.resource().rollback(JmsApplication.xid(branch)));
             case OPERATOR_COMMIT -> decideByCommand(branch, "commit");
             case OPERATOR_ROLLBACK -> decideByCommand(branch, "rollback");
-            default -> throw unsupported(Feature.CHECKED_TRANSACTIONS);
+            default -> throw unsupported(ModelTestFeature.CHECKED_TRANSACTIONS);
         };
     }
 
-    private DriverResponse decideByCommand(String branch, String verb) {
+    private ModelTestBrokerResponse decideByCommand(String branch, String verb) {
         String xid = JmsApplication.xid(branch).toString();
         CliRun decided = CliRun.run("", "tx", verb, xid, "--url", broker.uri());
         JmsCall.attempt(() -> operator.resource().forget(JmsApplication.xid(branch)));
-        return decided.exitCode() == 0 ? DriverResponse.ACCEPTED : DriverResponse.rejected(decided.toString());
+        return decided.exitCode() == 0 ? ModelTestBrokerResponse.ACCEPTED : ModelTestBrokerResponse.rejected(decided.toString());
     }
 
     @Override
@@ -176,14 +176,14 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public DriverResponse open(ConsumerSpec spec) {
+    public ModelTestBrokerResponse open(ModelConsumerSpec spec) {
         return JmsCall.attempt(() -> consumers.put(spec.id(), new Open(spec.session(), create(spec))));
     }
 
-    private MessageConsumer create(ConsumerSpec spec) throws JMSException {
+    private MessageConsumer create(ModelConsumerSpec spec) throws JMSException {
         Session session = session(spec.session());
         Destination destination = messages.destination(session, spec.destination());
-        if (spec.fromMs() != ConsumerSpec.NOW) {
+        if (spec.fromMs() != ModelConsumerSpec.NOW) {
             destination = EponaJms.beginningAt((Topic) destination, clock.point(spec.fromMs()));
         }
         String selector = spec.selector().text();
@@ -198,7 +198,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public void close(int consumer, List<ObservedDelivery> seen) {
+    public void close(int consumer, List<ModelTestObservedDelivery> seen) {
         JmsCall.run(consumers.remove(consumer).consumer()::close);
     }
 
@@ -219,21 +219,21 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public List<ObservedDelivery> takeDeliveries() {
-        List<ObservedDelivery> taken = List.copyOf(deliveries);
+    public List<ModelTestObservedDelivery> takeDeliveries() {
+        List<ModelTestObservedDelivery> taken = List.copyOf(deliveries);
         deliveries.clear();
         return taken;
     }
 
     @Override
-    public void forget(List<ObservedDelivery> gone) {
+    public void forget(List<ModelTestObservedDelivery> gone) {
         // They are settled with whatever their session settles next.
     }
 
     @Override
-    public List<ObservedDelivery> browse(DestinationAddress queue, ModelSelector selector) {
-        Session session = operator.session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
-        List<ObservedDelivery> browsed = new ArrayList<>();
+    public List<ModelTestObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
+        Session session = operator.session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        List<ModelTestObservedDelivery> browsed = new ArrayList<>();
         JmsCall.run(() -> {
             try (QueueBrowser browser = session.createBrowser(session.createQueue(queue.name()), selector.text())) {
                 for (Enumeration<?> all = browser.getEnumeration(); all.hasMoreElements(); ) {
@@ -245,22 +245,22 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public DriverResponse unsubscribe(int client, String subscription) {
+    public ModelTestBrokerResponse unsubscribe(int client, String subscription) {
         return JmsCall.attempt(() -> applications[client]
-                .session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE)
+                .session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE)
                 .unsubscribe(subscription));
     }
 
     @Override
-    public void createTemporary(int client, DestinationAddress address) {
-        Session session = applications[client].session(SessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+    public void createTemporary(int client, ModelDestinationName address) {
+        Session session = applications[client].session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         messages.temporaries.put(
                 address,
                 JmsCall.get(() -> address.isTopic() ? session.createTemporaryTopic() : session.createTemporaryQueue()));
     }
 
     @Override
-    public DriverResponse deleteTemporary(int client, DestinationAddress address) {
+    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName address) {
         Destination temporary = messages.temporaries.get(address);
         return JmsCall.attempt(
                 address.isTopic() ? ((TemporaryTopic) temporary)::delete : ((TemporaryQueue) temporary)::delete);
@@ -274,26 +274,26 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public DriverResponse sendBlocked(SessionId session, ModelMessage message, Runnable action) {
-        throw unsupported(Feature.VIRTUAL_TIME);
+    public ModelTestBrokerResponse sendBlocked(ModelSessionId session, ModelMessage message, Runnable action) {
+        throw unsupported(ModelTestFeature.VIRTUAL_TIME);
     }
 
     @Override
     public void grant(int consumer, int credit) {
-        throw unsupported(Feature.PREFETCH);
+        throw unsupported(ModelTestFeature.PREFETCH);
     }
 
     @Override
-    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
-        throw unsupported(Feature.PREFETCH);
+    public void giveBack(ModelTestObservedDelivery delivery, boolean isExpired) {
+        throw unsupported(ModelTestFeature.PREFETCH);
     }
 
     @Override
-    public List<ObservedDelivery> load(List<ObservedDelivery> loaded, SessionId session, int consumer) {
-        throw unsupported(Feature.CONNECTION_CONSUMERS);
+    public List<ModelTestObservedDelivery> load(List<ModelTestObservedDelivery> loaded, ModelSessionId session, int consumer) {
+        throw unsupported(ModelTestFeature.CONNECTION_CONSUMERS);
     }
 
-    static UnsupportedOperationException unsupported(Feature feature) {
+    static UnsupportedOperationException unsupported(ModelTestFeature feature) {
         return new UnsupportedOperationException("only the simulation has this: feature=" + feature);
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.system.model;
 
-import io.epona.testing.driver.DestinationAddress;
+import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ModelTestObservedDelivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -24,27 +24,27 @@ final class JmsMessages {
     private static final Set<String> PROVIDERS_OWN = Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup");
 
     /** The client names its temporary destinations itself. */
-    final Map<DestinationAddress, Destination> temporaries = new HashMap<>();
+    final Map<ModelDestinationName, Destination> temporaries = new HashMap<>();
 
     /** The {@code JMSMessageID} of each message that was sent. */
     final Map<String, String> messageIds = new HashMap<>();
 
-    Destination destination(Session session, DestinationAddress address) throws JMSException {
+    Destination destination(Session session, ModelDestinationName address) throws JMSException {
         if (address.isTemporary()) {
             return temporaries.get(address);
         }
         return address.isTopic() ? session.createTopic(address.name()) : session.createQueue(address.name());
     }
 
-    private DestinationAddress address(Destination destination) throws JMSException {
-        for (Map.Entry<DestinationAddress, Destination> temporary : temporaries.entrySet()) {
+    private ModelDestinationName address(Destination destination) throws JMSException {
+        for (Map.Entry<ModelDestinationName, Destination> temporary : temporaries.entrySet()) {
             if (temporary.getValue().equals(destination)) {
                 return temporary.getKey();
             }
         }
         return destination instanceof Topic topic
-                ? DestinationAddress.topic(topic.getTopicName())
-                : DestinationAddress.queue(((jakarta.jms.Queue) destination).getQueueName());
+                ? ModelDestinationName.topic(topic.getTopicName())
+                : ModelDestinationName.queue(((jakarta.jms.Queue) destination).getQueueName());
     }
 
     void send(Session session, ModelMessage message, long nowMs) throws JMSException {
@@ -70,7 +70,7 @@ final class JmsMessages {
         return timeMs == 0 ? 0 : (timeMs - nowMs) * TIME_FACTOR;
     }
 
-    ObservedDelivery delivery(int consumer, long tag, jakarta.jms.Message message) throws JMSException {
+    ModelTestObservedDelivery delivery(int consumer, long tag, jakarta.jms.Message message) throws JMSException {
         Map<String, String> properties = new TreeMap<>();
         for (Enumeration<?> names = message.getPropertyNames(); names.hasMoreElements(); ) {
             String name = (String) names.nextElement();
@@ -78,12 +78,12 @@ final class JmsMessages {
         }
         properties.keySet().removeAll(PROVIDERS_OWN);
         byte[] body = message.getBody(byte[].class);
-        return new ObservedDelivery(
+        return new ModelTestObservedDelivery(
                 consumer,
                 tag,
                 message.getIntProperty("JMSXDeliveryCount"),
                 address(message.getJMSDestination()),
-                new ObservedDelivery.Headers(
+                new ModelTestObservedDelivery.Headers(
                         message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT,
                         message.getJMSPriority(),
                         message.getJMSExpiration() != 0),

@@ -1,6 +1,6 @@
 package io.epona.system.model;
 
-import io.epona.testing.driver.ConsumerSpec;
+import io.epona.testing.driver.ModelConsumerSpec;
 import java.time.Instant;
 
 /** The model's time, which does not pass with a real broker, and what it means there. */
@@ -28,9 +28,9 @@ final class ModelClock {
 
     /** Where a subscription starts, as the manual writes it. */
     String point(long fromMs) {
-        if (fromMs == ConsumerSpec.NOW) {
+        if (fromMs == ModelConsumerSpec.NOW) {
             return "end";
         }
-        return fromMs == ConsumerSpec.START ? "start" : start.toString();
+        return fromMs == ModelConsumerSpec.START ? "start" : start.toString();
     }
 }

@@ -3,8 +3,8 @@ package io.epona.system.model;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.CliRun;
 import io.epona.testing.Ports;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.Feature;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class ProcessBroker implements ModelBroker {
     private volatile CliProcess process;
 
     /** @param directory an empty one */
-    ProcessBroker(BrokerSetup setup, Path directory) {
+    ProcessBroker(ModelTestBrokerSetup setup, Path directory) {
         data = directory.resolve("data");
         config = directory.resolve("epona.properties");
         List<String> lines = new ArrayList<>(List.of(
@@ -34,7 +34,7 @@ final class ProcessBroker implements ModelBroker {
                 "journal.segmentLength=" + SEGMENT_LENGTH,
                 "limits.transaction=2000",
                 "resumeGraceMs=60000",
-                "destinations.autoCreate=" + !setup.has(Feature.NO_AUTO_CREATE)));
+                "destinations.autoCreate=" + !setup.has(ModelTestFeature.NO_AUTO_CREATE)));
         setup.patternSettings().forEach((key, value) -> lines.add("destinations.#." + key + "=" + value));
         JmsCall.run(() -> Files.write(config, lines));
         start();

@@ -1,13 +1,13 @@
 package io.epona.system.model;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.testing.driver.AdminDriver;
-import io.epona.testing.driver.BrokerDriver;
-import io.epona.testing.driver.BrokerSetup;
-import io.epona.testing.driver.ClientDriver;
-import io.epona.testing.driver.FaultDriver;
-import io.epona.testing.driver.Feature;
-import io.epona.testing.driver.RestartKind;
+import io.epona.testing.driver.ModelTestAdminDriver;
+import io.epona.testing.driver.ModelTestBrokerDriver;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelTestFaultDriver;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestRestartKind;
 import io.epona.testing.model.ModelViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,22 +20,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs the model's operations through the real client against broker processes, which fail now and then. */
-public final class ProcessDriver implements BrokerDriver, FaultDriver {
+public final class ProcessDriver implements ModelTestBrokerDriver, ModelTestFaultDriver {
     /** All that needs neither control of the broker's clock and disk, nor of single frames. */
-    public static final Set<Feature> FEATURES = EnumSet.complementOf(EnumSet.of(
-            Feature.VIRTUAL_TIME,
-            Feature.CLOCK_JUMPS,
-            Feature.REDELIVERY_DELAYS,
-            Feature.AGE_LIMITS,
-            Feature.FULL_DISK,
-            Feature.REPLICATION,
-            Feature.PREFETCH,
-            Feature.CONNECTION_CONSUMERS,
-            Feature.CHECKED_TRANSACTIONS,
-            Feature.DELETION_IN_USE,
-            Feature.USERS,
-            Feature.FAN_OUT,
-            Feature.MAXIMUM_BODIES));
+    public static final Set<ModelTestFeature> FEATURES = EnumSet.complementOf(EnumSet.of(
+            ModelTestFeature.VIRTUAL_TIME,
+            ModelTestFeature.CLOCK_JUMPS,
+            ModelTestFeature.REDELIVERY_DELAYS,
+            ModelTestFeature.AGE_LIMITS,
+            ModelTestFeature.FULL_DISK,
+            ModelTestFeature.REPLICATION,
+            ModelTestFeature.PREFETCH,
+            ModelTestFeature.CONNECTION_CONSUMERS,
+            ModelTestFeature.CHECKED_TRANSACTIONS,
+            ModelTestFeature.DELETION_IN_USE,
+            ModelTestFeature.USERS,
+            ModelTestFeature.FAN_OUT,
+            ModelTestFeature.MAXIMUM_BODIES));
 
     private static final int MAX_CRASH_DELAY_US = 3_000;
     private static final int SPARE_SEGMENTS = 12;
@@ -51,7 +51,7 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
     /** Null unless the broker is about to be killed. */
     private CompletableFuture<Void> crash;
 
-    ProcessDriver(BrokerSetup setup, Path parent) {
+    ProcessDriver(ModelTestBrokerSetup setup, Path parent) {
         this(new ProcessBroker(setup, JmsCall.get(() -> Files.createTempDirectory(parent, "run"))));
     }
 
@@ -66,17 +66,17 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
     }
 
     @Override
-    public ClientDriver clients() {
+    public ModelTestClientDriver clients() {
         return clients;
     }
 
     @Override
-    public AdminDriver admin() {
+    public ModelTestAdminDriver admin() {
         return admin;
     }
 
     @Override
-    public FaultDriver faults() {
+    public ModelTestFaultDriver faults() {
         return this;
     }
 
@@ -105,8 +105,8 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
     }
 
     @Override
-    public void restart(RestartKind how, Set<Integer> lostClients) {
-        broker.restart(how == RestartKind.GRACEFUL);
+    public void restart(ModelTestRestartKind how, Set<Integer> lostClients) {
+        broker.restart(how == ModelTestRestartKind.GRACEFUL);
         awaitClients();
     }
 
@@ -156,7 +156,7 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
 
     @Override
     public boolean setDiskFull(boolean isFull) {
-        throw JmsClients.unsupported(Feature.FULL_DISK);
+        throw JmsClients.unsupported(ModelTestFeature.FULL_DISK);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.epona.system.model;
 
-import io.epona.testing.scenario.ModelCheck;
+import io.epona.testing.scenario.ModelTestRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,7 @@ class ProcessModelSystemTest {
 
     @Test
     void shouldMatchTheModel(@TempDir Path directory) {
-        new ModelCheck(setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
+        new ModelTestRunner(setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
                 .runSeeds(SEED_COUNT);
     }
 }

@@ -9,7 +9,7 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.xa.SessionXaBranches;
@@ -107,7 +107,7 @@ class AdministratorsTest extends JmsTest {
 
     private void decide(String user, Decision decision) throws Exception {
         ResumableConnection link = ResumableConnection.connect(
-                new ConnectTarget(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
+                new BrokerUriAndCredentials(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
         try {
             link.handshake("");
             decision.by(link.openSession(false).branches());

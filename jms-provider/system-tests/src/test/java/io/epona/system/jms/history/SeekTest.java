@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.broker.inspect.EffectReader;
+import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -148,7 +148,7 @@ class SeekTest extends HistoryFixture {
         List<Long> ends = new ArrayList<>();
         read(view -> {
             if (view.endsGroup()
-                    && (!ends.isEmpty() || EffectReader.typeName(view).equals("ProducerAdvanced"))) {
+                    && (!ends.isEmpty() || JournalEffectDescriber.typeName(view).equals("ProducerAdvanced"))) {
                 ends.add(view.position());
             }
         });
@@ -184,25 +184,25 @@ class SeekTest extends HistoryFixture {
         }
     }
 
-    private void read(Consumer<RecordView> onRecord) throws Exception {
-        JournalInspection.open(directory.resolve("journal")).read(new JournalVisitor() {
+    private void read(Consumer<JournalRecordView> onRecord) throws Exception {
+        ReadOnlyJournalInspector.open(directory.resolve("journal")).read(new JournalVisitor() {
             @Override
-            public void onRecord(RecordView view) {
+            public void onRecord(JournalRecordView view) {
                 onRecord.accept(view);
             }
 
             @Override
-            public void onBatch(RecordView view, long syncedPosition) {
+            public void onBatch(JournalRecordView view, long syncedPosition) {
                 // Only effects matter.
             }
 
             @Override
-            public void onDamage(JournalDamage damage) {
+            public void onDamage(JournalDamagedRange damage) {
                 throw new AssertionError(damage);
             }
 
             @Override
-            public void onLost(RecordView view, boolean isIntact) {
+            public void onLost(JournalRecordView view, boolean isIntact) {
                 throw new AssertionError("position=" + view.position());
             }
         });

@@ -1,6 +1,6 @@
 package io.epona.system.jms.integrity;
 
-import io.epona.journal.segment.RecordChecksum;
+import io.epona.journal.segment.JournalRecordChecksum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ public enum DiskDamage {
             bytes.put(at, (byte) 'X');
         }
         if (this == MESSAGE) {
-            RecordChecksum checksum = new RecordChecksum(bytes.getLong(JOURNAL_ID));
+            JournalRecordChecksum checksum = new JournalRecordChecksum(bytes.getLong(JOURNAL_ID));
             bytes.putInt(start, checksum.compute(bytes.duplicate(), start, length, start));
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

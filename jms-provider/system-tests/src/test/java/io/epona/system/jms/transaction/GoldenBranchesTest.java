@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.jms.link.ConnectTarget;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.protocol.BranchXid;
@@ -91,7 +91,7 @@ class GoldenBranchesTest {
 
     private static void decide(EponaBroker broker, BranchVerb verb, BranchXid xid) throws Exception {
         ResumableConnection link = ResumableConnection.connect(
-                new ConnectTarget(EponaUri.parse(broker.uri()), Credentials.ANONYMOUS), failure -> {});
+                new BrokerUriAndCredentials(EponaUri.parse(broker.uri()), Credentials.ANONYMOUS), failure -> {});
         try {
             link.handshake("");
             link.openSession(false).branches().complete(verb, xid);

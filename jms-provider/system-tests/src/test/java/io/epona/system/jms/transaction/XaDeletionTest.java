@@ -8,10 +8,10 @@ import io.epona.broker.effects.BranchCompletedDecoder;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.settings.Limits;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.journal.JournalDamage;
-import io.epona.journal.JournalInspection;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.RecordView;
+import io.epona.journal.JournalRecordView;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -133,9 +133,9 @@ class XaDeletionTest extends XaTest {
     /** The types of the records in the journal, by group. */
     private List<List<Integer>> groups() throws Exception {
         List<List<Integer>> groups = new ArrayList<>(List.of(new ArrayList<>()));
-        JournalInspection.open(directory.resolve("journal")).read(new JournalVisitor() {
+        ReadOnlyJournalInspector.open(directory.resolve("journal")).read(new JournalVisitor() {
             @Override
-            public void onRecord(RecordView view) {
+            public void onRecord(JournalRecordView view) {
                 groups.get(groups.size() - 1).add(view.type());
                 if (view.endsGroup()) {
                     groups.add(new ArrayList<>());
@@ -143,17 +143,17 @@ class XaDeletionTest extends XaTest {
             }
 
             @Override
-            public void onBatch(RecordView view, long syncedPosition) {
+            public void onBatch(JournalRecordView view, long syncedPosition) {
                 // Lies between groups.
             }
 
             @Override
-            public void onDamage(JournalDamage damage) {
+            public void onDamage(JournalDamagedRange damage) {
                 throw new AssertionError(damage.toString());
             }
 
             @Override
-            public void onLost(RecordView view, boolean isIntact) {
+            public void onLost(JournalRecordView view, boolean isIntact) {
                 throw new AssertionError("lost: position=" + view.position());
             }
         });

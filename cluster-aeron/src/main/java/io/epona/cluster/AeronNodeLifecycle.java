@@ -1,0 +1,237 @@
+package io.epona.cluster;
+
+import io.aeron.Aeron;
+import io.aeron.cluster.ClusterControl;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.ElectionState;
+import io.aeron.cluster.service.Cluster;
+import io.aeron.driver.MediaDriver;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.Place;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.net.AeronUdpSocketSelector;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Methods are for any thread. */
+final class AeronNodeLifecycle implements AutoCloseable {
+    static final long NOT_LEADER = -1;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(AeronNodeLifecycle.class);
+
+    /** Aeron's timers need a turn now and then: often in an election, and for retransmissions soon after traffic. */
+    private static final long ELECTION_TICK_MS = 1;
+
+    private static final long BUSY_TICK_MS = 5;
+    private static final long IDLE_TICK_MS = 30;
+    private static final long STATUS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final ClusterNodeContext context;
+    private final RaftCommittedEventQueue events;
+    private final Runnable onChange;
+    private final AeronUdpSocketSelector sockets;
+    private final AeronAgentLoop loop;
+    private final AeronAgentLauncher agents;
+    private final PendingRaftProposals proposals;
+    private final RaftTaskQueue tasks;
+    private final Thread thread = new Thread(this::run, "epona-raft");
+    private final CompletableFuture<Void> launched = new CompletableFuture<>();
+    private Aeron client;
+    private RaftLogArchive archive;
+    private ElectionState election = ElectionState.INIT;
+    private long statusDueNs = System.nanoTime();
+    private boolean isLogMoving;
+
+    private volatile RaftStatus status;
+    private volatile long leaderTerm = NOT_LEADER;
+    private volatile long restartedElections;
+    private volatile Throwable fault;
+    private volatile boolean isStopping;
+
+    /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
+    AeronNodeLifecycle(ClusterNodeContext context, RaftLogExtent log, Runnable onChange) throws IOException {
+        this.context = context;
+        this.onChange = onChange;
+        events = new RaftCommittedEventQueue(onChange);
+        sockets = context.network().openSockets();
+        loop = new AeronAgentLoop(sockets);
+        agents = new AeronAgentLauncher(context.settings(), loop, context.errors());
+        proposals = new PendingRaftProposals(loop);
+        tasks = new RaftTaskQueue(loop::wake);
+        status = new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>());
+    }
+
+    /** Blocks until the agents are launched. */
+    void start() throws IOException {
+        thread.start();
+        try {
+            launched.join();
+        } catch (CompletionException e) {
+            close();
+            throw new IOException("consensus module cannot start: " + e.getCause().getMessage(), e.getCause());
+        }
+    }
+
+    private void run() {
+        try {
+            launch();
+            launched.complete(null);
+            while (!isStopping && fault == null && !agents.hasEnded()) {
+                turn();
+            }
+        } catch (Throwable e) {
+            if (!launched.completeExceptionally(e) && !isStopping) {
+                context.errors().onError(e);
+            }
+        } finally {
+            isStopping = true;
+            leaderTerm = NOT_LEADER;
+            onChange.run();
+            CloseHelper.closeAll(context.errors(), proposals::disconnect, agents::close, sockets);
+        }
+    }
+
+    private void launch() throws IOException {
+        MediaDriver.Context network = sockets.install(new MediaDriver.Context())
+                .nameResolver(context.network().addresses());
+        agents.launch(network, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
+        client = agents.connect();
+        archive = new RaftLogArchive(context.settings(), agents, client, status.log());
+        IntSupplier consensus = agents.consensusCycle();
+        loop.consensus.set(() -> {
+            int work = consensus.getAsInt();
+            if (!agents.hasEnded()) {
+                observeElection();
+            }
+            return work;
+        });
+    }
+
+    private void turn() {
+        tasks.runWaiting();
+        client.conductorAgentInvoker().invoke();
+        boolean isOfferPending = proposals.offer(client, leaderTerm);
+        boolean hasMoved = loop.turn(leaderTerm != NOT_LEADER);
+        if (System.nanoTime() - statusDueNs >= 0 && !agents.hasEnded()) {
+            publishStatus();
+        }
+        if (!hasMoved) {
+            boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
+            loop.await(isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS);
+        }
+    }
+
+    /** A leader that is cut off learns it here, long before anything comes through the log. */
+    private void observeElection() {
+        ConsensusModule.Context module = agents.module();
+        ElectionState next = ElectionState.get(module.electionStateCounter());
+        if (next == election) {
+            return;
+        }
+        LOGGER.debug("election: from={} to={}", election, next);
+        if (election == ElectionState.CLOSED) {
+            context.counters().elections.incrementAndGet();
+        } else if (next == ElectionState.INIT) {
+            restartedElections++;
+        }
+        election = next;
+        boolean isLeader = next == ElectionState.CLOSED
+                && Cluster.Role.get(module.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
+        leaderTerm = isLeader ? module.leadershipTermIdCounter().get() : NOT_LEADER;
+        publishStatus();
+        onChange.run();
+    }
+
+    private void publishStatus() {
+        ConsensusModule.Context module = agents.module();
+        Role role = election != ElectionState.CLOSED
+                ? Role.ELECTING
+                : leaderTerm == NOT_LEADER ? Role.FOLLOWER : Role.LEADER;
+        RaftLogExtent log = archive.extent();
+        isLogMoving = log.end() != status.log().end();
+        status = new RaftStatus(
+                role,
+                module.leadershipTermIdCounter().get(),
+                module.commitPositionCounter().get(),
+                log,
+                archive.termBases());
+        statusDueNs = System.nanoTime() + STATUS_INTERVAL_NS;
+    }
+
+    RaftCommittedEventQueue events() {
+        return events;
+    }
+
+    /** At most 100 ms old while the Raft thread runs. */
+    RaftStatus status() {
+        return status;
+    }
+
+    /** The term that this node leads, or {@link #NOT_LEADER}. */
+    long leaderTerm() {
+        return leaderTerm;
+    }
+
+    List<StackTraceElement> stack() {
+        return List.of(thread.getStackTrace());
+    }
+
+    boolean hasEnded() {
+        return isStopping;
+    }
+
+    /** The failure of the service, which a restart cannot fix, or null. */
+    Throwable fault() {
+        return fault;
+    }
+
+    void propose(Place place, byte[] batch) {
+        proposals.add(place, batch);
+        loop.wake();
+    }
+
+    /** Makes all nodes take a snapshot, if this one is the leader and none is in progress. */
+    void takeSnapshot() {
+        tasks.submit(
+                () -> ClusterControl.ToggleState.SNAPSHOT.toggle(agents.module().controlToggleCounter()));
+    }
+
+    /** Purges the log before a snapshot, unless it is pinned. */
+    void purgeBefore(long snapshot) {
+        tasks.submit(() -> archive.purgeBefore(snapshot));
+    }
+
+    /** Pins the Raft log for another node to copy. Blocks shortly. */
+    ResyncPinnedFiles pin() throws IOException {
+        return tasks.call(() -> {
+            // Aeron truncates its log only when it starts an election over.
+            long before = restartedElections;
+            ResyncPinnedFiles pinned = archive.pin();
+            return new ResyncPinnedFiles(
+                    pinned.files(),
+                    pinned.logEnd(),
+                    () -> pinned.release().getAsBoolean() && !isStopping && restartedElections == before);
+        });
+    }
+
+    /** Blocks until the Raft thread has ended. */
+    @Override
+    public void close() {
+        if (!isStopping) {
+            isStopping = true;
+            loop.abortAfter(STOP_LIMIT_NS);
+            loop.wake();
+        }
+        ClusterNodeThreads.join(thread);
+    }
+}

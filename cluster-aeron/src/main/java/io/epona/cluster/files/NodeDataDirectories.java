@@ -1,0 +1,345 @@
+package io.epona.cluster.files;
+
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.disk.DurableFileOperations;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.agrona.concurrent.SystemEpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's two directories, {@code cluster} and {@code journal}: whose they are, whether they must be replaced, and the draft that
+ * replaces them. A crash at any moment leaves the old files or the new. Thread-safe.
+ */
+public final class NodeDataDirectories {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NodeDataDirectories.class);
+    private static final String DRAFT_SUFFIX = ".joining";
+    private static final String JOURNAL = "journal";
+    private static final String DIVERGED = "diverged-";
+
+    /** Exists once a draft is verified. Names the directory that keeps the old files, or is empty. */
+    private static final String COMPLETE = "complete";
+
+    /** Contains the node's number, once it was admitted. */
+    private static final String OWNER = "node";
+
+    /** Contains the {@link NodeResyncReason}; earlier releases leave it empty. */
+    private static final String RESYNC = "left-behind";
+
+    private final int node;
+    private final Path cluster;
+    private final Path journal;
+    private final Path clusterDraft;
+    private final Path journalDraft;
+    private final DurableFileOperations entries = new DurableFileOperations();
+    private volatile NodeIdentityFile identity;
+    private volatile NodeResyncReason reason;
+
+    public NodeDataDirectories(int node, Path cluster, Path journal) {
+        this.node = node;
+        this.cluster = cluster.toAbsolutePath();
+        this.journal = journal.toAbsolutePath();
+        clusterDraft = this.cluster.resolveSibling(cluster.getFileName() + DRAFT_SUFFIX);
+        journalDraft = this.journal.resolveSibling(journal.getFileName() + DRAFT_SUFFIX);
+        identity = new NodeIdentityFile(node, 0, 0, false);
+    }
+
+    /** Keeps other nodes and {@code epona cluster detach} out, also while a resync has closed the journal. */
+    public static Closeable lock(Path cluster) throws IOException {
+        Path data = cluster.toAbsolutePath().getParent();
+        new DurableFileOperations().create(data);
+        FileChannel file = FileChannel.open(
+                data.resolve(cluster.getFileName() + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            if (file.tryLock() != null) {
+                return file;
+            }
+        } catch (OverlappingFileLockException e) {
+            // Another node in this process has it.
+        }
+        file.close();
+        throw new IOException("a node is running in this directory: directory=" + data);
+    }
+
+    public Path journal() {
+        return journal;
+    }
+
+    public Path journalDraft() {
+        return journalDraft;
+    }
+
+    public Path clusterDraft() {
+        return clusterDraft;
+    }
+
+    /** Whether these are files of a node, be they of use or not. */
+    public boolean isMember() {
+        return Files.exists(cluster.resolve(OWNER)) || Files.exists(cluster.resolve("agreement/recording.log"));
+    }
+
+    public long clusterId() {
+        return identity.clusterId();
+    }
+
+    /** Why the files must be replaced, if they must. */
+    public Optional<NodeResyncReason> resyncReason() {
+        return Optional.ofNullable(reason);
+    }
+
+    /** Completes or undoes what a crash has interrupted, and finds out whether the files are this node's own. */
+    public synchronized void open() throws IOException {
+        if (Files.exists(clusterDraft.resolve(COMPLETE))) {
+            replace();
+        }
+        deleteDraft();
+        if (!isMember()) {
+            return;
+        }
+        Path marker = cluster.resolve(RESYNC);
+        if (reason == null && Files.exists(marker)) {
+            reason = parseReason(Files.readString(marker, StandardCharsets.ISO_8859_1));
+        }
+        checkOwner();
+        if (reason == null) {
+            try {
+                checkIdentity();
+            } catch (NodeResyncRequiredException e) {
+                requireResync(e);
+            }
+        }
+    }
+
+    private static NodeResyncReason parseReason(String text) {
+        return Stream.of(NodeResyncReason.values())
+                .filter(each -> each.name().equals(text))
+                .findFirst()
+                .orElse(text.isEmpty() ? NodeResyncReason.LEFT_BEHIND : NodeResyncReason.RAFT_STATE_LOST);
+    }
+
+    /** An operator deletes the owner file to declare a copy this node's own. */
+    private void checkOwner() throws IOException {
+        Path owner = cluster.resolve(OWNER);
+        if (!Files.exists(owner)) {
+            claim();
+            return;
+        }
+        Optional<NodeIdentityFile> stored = NodeIdentityFile.read(cluster);
+        String text = Files.readString(owner, StandardCharsets.ISO_8859_1).strip();
+        String found = stored.map(known -> Integer.toString(known.node())).orElse(text);
+        if (!found.equals(Integer.toString(node))) {
+            throw new IOException("these are the files of another node: directory=" + cluster + " cluster.node=" + node
+                    + " filesOf=" + found + ". If they are a copy that is meant for this one, delete " + owner);
+        } else if (!found.equals(text)) {
+            writeOwner();
+        }
+        identity = stored.orElse(identity);
+    }
+
+    private void checkIdentity() throws IOException {
+        if (identity.isCopy()) {
+            throw new NodeResyncRequiredException(NodeResyncReason.RESTORED, "directory is a copy, which may be out of date");
+        } else if (identity.journalId() == ResyncJournalFile.NO_JOURNAL) {
+            return;
+        }
+        long found = ResyncJournalFile.journalId(journal);
+        try {
+            ReadOnlyJournalInspector.open(journal);
+        } catch (JournalOpenException | NoSuchFileException e) {
+            if (e instanceof JournalCorruptException
+                    || found == ResyncJournalFile.NO_JOURNAL
+                    || found == ResyncJournalFile.UNREADABLE) {
+                throw new NodeResyncRequiredException(NodeResyncReason.JOURNAL_DAMAGED, e.getMessage(), e);
+            }
+        }
+        if (found != identity.journalId()) {
+            throw new NodeResyncRequiredException(NodeResyncReason.DIVERGED, "journal was repaired or replaced outside the cluster");
+        }
+    }
+
+    /** Makes the files this node's own, as they are. */
+    public synchronized void claim() throws IOException {
+        entries.create(cluster);
+        if (reason == NodeResyncReason.RESTORED) {
+            Files.deleteIfExists(cluster.resolve(RESYNC));
+            reason = null;
+        }
+        identity = new NodeIdentityFile(node, ResyncJournalFile.NO_JOURNAL, identity.clusterId(), false);
+        identity.write(cluster);
+        writeOwner();
+    }
+
+    private void writeOwner() throws IOException {
+        entries.replace(
+                Files.writeString(cluster.resolve(OWNER + ".tmp"), Integer.toString(node)), cluster.resolve(OWNER));
+    }
+
+    /** Records the ids of the open journal and of its cluster, as far as they are new. */
+    public synchronized void remember(long clusterId) throws IOException {
+        if (reason == null
+                && (identity.journalId() == ResyncJournalFile.NO_JOURNAL || identity.clusterId() == 0 && clusterId != 0)) {
+            NodeIdentityFile next = new NodeIdentityFile(node, ResyncJournalFile.journalId(journal), clusterId, false);
+            next.write(cluster);
+            identity = next;
+        }
+    }
+
+    /** The files must be replaced, also after a restart. The gravest reason counts. */
+    public synchronized void requireResync(NodeResyncRequiredException cause) {
+        if (reason != null && reason.compareTo(cause.reason()) >= 0) {
+            return;
+        }
+        reason = cause.reason();
+        if (reason == NodeResyncReason.DIVERGED) {
+            LOGGER.error(
+                    "node has data that the cluster lacks; it keeps these files, and resyncs: {}", cause.getMessage());
+        } else {
+            LOGGER.warn("node resyncs: reason={} cause={}", reason, cause.getMessage());
+        }
+        try {
+            entries.replace(
+                    Files.writeString(cluster.resolve(RESYNC + ".tmp"), reason.name()), cluster.resolve(RESYNC));
+        } catch (IOException e) {
+            // The disk may be full. After a restart the node finds the same cause again.
+            LOGGER.warn("resync cannot be recorded: cause={}", e.toString());
+        }
+    }
+
+    /** The newest directory with files that had diverged, or the journal until it is moved there; empty if there is none. */
+    public String alarm() throws IOException {
+        if (reason == NodeResyncReason.DIVERGED) {
+            return journal.toString();
+        }
+        try (Stream<Path> all = Files.list(cluster.getParent())) {
+            return all.filter(each -> each.getFileName().toString().startsWith(DIVERGED))
+                    .map(Path::toString)
+                    .max(String::compareTo)
+                    .orElse("");
+        }
+    }
+
+    /** The least that is free for either directory. */
+    public long usableSpace() {
+        return Math.min(usableSpace(cluster), usableSpace(journal));
+    }
+
+    private static long usableSpace(Path directory) {
+        return (Files.exists(directory) ? directory : directory.getParent())
+                .toFile()
+                .getUsableSpace();
+    }
+
+    /** The size of the journal and the Raft log. */
+    public long diskUsage() {
+        return size(journal, name -> name.endsWith(".epj"))
+                + size(RaftLogStartupRepair.archive(cluster), name -> name.endsWith(".rec"));
+    }
+
+    private static long size(Path directory, Predicate<String> names) {
+        File[] files = directory.toFile().listFiles((parent, name) -> names.test(name));
+        return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+    }
+
+    /** Deletes the messages to make room for a copy. Only while a quorum of the others has all of them. */
+    public synchronized void discard() throws IOException {
+        requireResync(new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "disk has no room for old files and new"));
+        delete(RaftLogStartupRepair.archive(cluster));
+        delete(journal);
+    }
+
+    public void deleteDraft() throws IOException {
+        delete(clusterDraft);
+        delete(journalDraft);
+    }
+
+    public void createDraft() throws IOException {
+        deleteDraft();
+        Files.createDirectories(RaftLogStartupRepair.agreement(clusterDraft));
+        Files.createDirectories(RaftLogStartupRepair.archive(clusterDraft));
+        Files.createDirectories(journalDraft);
+    }
+
+    /** Where a file of the draft lies, by its name as of {@link ResyncedNodeFile}. */
+    public Path stagingPath(String name) {
+        return name.startsWith(JOURNAL + "/")
+                ? journalDraft.resolve(name.substring(JOURNAL.length() + 1))
+                : clusterDraft.resolve(name);
+    }
+
+    /** The verified draft takes the place of both directories. */
+    public synchronized void acceptDraft() throws IOException {
+        entries.syncAll(clusterDraft);
+        entries.syncAll(journalDraft);
+        entries.sync(cluster.getParent());
+        String keep = reason == NodeResyncReason.DIVERGED ? DIVERGED + SystemEpochClock.INSTANCE.time() : "";
+        entries.replace(
+                Files.writeString(clusterDraft.resolve(COMPLETE + ".tmp"), keep), clusterDraft.resolve(COMPLETE));
+        replace();
+        reason = null;
+        claim();
+    }
+
+    /** The draft's journal takes the place of the node's; its Raft log stays. */
+    public synchronized void acceptJournal() throws IOException {
+        entries.syncAll(journalDraft);
+        delete(journal);
+        entries.rename(journalDraft, journal);
+        deleteDraft();
+        if (isMember()) {
+            claim();
+            Files.deleteIfExists(cluster.resolve(RESYNC));
+            entries.sync(cluster);
+            reason = null;
+        }
+    }
+
+    private void replace() throws IOException {
+        String keep = Files.readString(clusterDraft.resolve(COMPLETE));
+        if (Files.exists(journalDraft)) {
+            remove(journal, keep);
+            entries.rename(journalDraft, journal);
+        }
+        remove(cluster, keep);
+        entries.rename(clusterDraft, cluster);
+        Files.delete(cluster.resolve(COMPLETE));
+    }
+
+    private void remove(Path directory, String keep) throws IOException {
+        if (keep.isEmpty()) {
+            delete(directory);
+        } else if (Files.exists(directory)) {
+            Path kept = cluster.resolveSibling(keep);
+            entries.create(kept);
+            entries.rename(directory, kept.resolve(directory.getFileName()));
+        }
+    }
+
+    public static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> all = Files.walk(directory)) {
+                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
+            }
+        }
+    }
+}

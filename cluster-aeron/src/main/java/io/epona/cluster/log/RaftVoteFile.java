@@ -1,0 +1,54 @@
+package io.epona.cluster.log;
+
+import io.aeron.cluster.NodeStateFile;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.journal.disk.DurableFileOperations;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** The latest term in which a node has voted or stood for election. Only while Aeron is not running. */
+public final class RaftVoteFile {
+    /** The value of a node that has never voted. */
+    public static final long NONE = -1;
+
+    private RaftVoteFile() {}
+
+    /**
+     * Reads it; {@link #NONE} if there is no file.
+     *
+     * @throws NodeResyncRequiredException if the file is damaged
+     */
+    public static long read(Path directory) {
+        File agreement = RaftLogStartupRepair.agreement(directory).toFile();
+        if (!new File(agreement, NodeStateFile.FILENAME).exists()) {
+            return NONE;
+        }
+        try (NodeStateFile file = new NodeStateFile(agreement, false, 0)) {
+            return file.candidateTerm().candidateTermId();
+        } catch (IOException | RuntimeException e) {
+            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "vote file is damaged: cause=" + e, e);
+        }
+    }
+
+    /** Keeps the node from voting in this term and earlier ones. Creates the file if need be, and returns when it is durable. */
+    public static void raise(Path directory, long term) throws IOException {
+        Path agreement = RaftLogStartupRepair.agreement(directory);
+        DurableFileOperations entries = new DurableFileOperations();
+        if (!Files.exists(agreement.resolve(NodeStateFile.FILENAME))) {
+            // Aeron would create it in place and not sync the directory: a power loss could take the first vote.
+            Path draft = Files.createDirectories(directory.resolve("vote.tmp"));
+            Files.deleteIfExists(draft.resolve(NodeStateFile.FILENAME));
+            new NodeStateFile(draft.toFile(), true, 1).close();
+            entries.create(agreement);
+            entries.replace(draft.resolve(NodeStateFile.FILENAME), agreement.resolve(NodeStateFile.FILENAME));
+            Files.delete(draft);
+        }
+        try (NodeStateFile file = new NodeStateFile(agreement.toFile(), false, 1)) {
+            file.proposeMaxCandidateTermId(term, 0, SystemEpochClock.INSTANCE.time());
+        }
+    }
+}

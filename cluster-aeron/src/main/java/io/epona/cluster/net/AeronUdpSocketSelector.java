@@ -1,0 +1,270 @@
+package io.epona.cluster.net;
+
+import io.aeron.CommonContext;
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.PortManager;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.ReceiveDestinationTransport;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.driver.media.UdpChannelTransport;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * Registers the UDP sockets of Aeron's driver in one selector, so that its thread can block instead of polling, and passes their
+ * datagrams through {@link ClusterDatagramCipher}. Confined to that thread, except for {@link #wake}.
+ */
+public final class AeronUdpSocketSelector implements PortManager, AutoCloseable {
+    private static final int MAX_RETRANSMIT_LENGTH = 128 * 1024;
+    private static final long MAX_QUIET_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Selector selector = Selector.open();
+    private final ClusterUdpSourcePorts sourcePorts;
+    private final ToIntFunction<String> memberAt;
+    private final Set<Integer> takenPorts = new HashSet<>();
+
+    /** Null without TLS. */
+    private final ClusterDatagramCipher protection;
+
+    private int nextPort;
+    private volatile boolean isWoken;
+
+    /** Spares the system call for a socket that the selector has not reported. */
+    private static final class Readiness {
+        private boolean isReadable;
+    }
+
+    /**
+     * Opens the selector.
+     *
+     * @param protection null for none
+     * @param memberAt the number of the member with a {@code HOST:PORT}, or {@link ClusterDatagramCipher#ANY_RECEIVER}
+     */
+    public AeronUdpSocketSelector(ClusterUdpSourcePorts sourcePorts, ClusterDatagramCipher protection, ToIntFunction<String> memberAt)
+            throws IOException {
+        this.sourcePorts = sourcePorts;
+        this.protection = protection;
+        this.memberAt = memberAt;
+    }
+
+    /** Makes a driver use these sockets. */
+    public MediaDriver.Context install(MediaDriver.Context driver) {
+        return driver.sendChannelEndpointSupplier(Outbound::new)
+                .receiveChannelEndpointSupplier(Inbound::new)
+                .senderPortManager(this)
+                .receiverPortManager(this);
+    }
+
+    /** Notes which sockets are readable, and waits for one unless the timeout is 0. */
+    public void await(long timeoutMs) {
+        try {
+            // selectNow consumes a wakeup of the selector, hence the flag.
+            if (timeoutMs == 0 || isWoken) {
+                selector.selectNow(AeronUdpSocketSelector::onReadable);
+            } else {
+                selector.select(AeronUdpSocketSelector::onReadable, timeoutMs);
+            }
+            if (timeoutMs > 0) {
+                isWoken = false;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Ends the current or the next wait. Any thread. */
+    public void wake() {
+        isWoken = true;
+        selector.wakeup();
+    }
+
+    private static void onReadable(SelectionKey key) {
+        ((Readiness) key.attachment()).isReadable = true;
+    }
+
+    private void register(UdpChannelTransport transport, Readiness readiness) {
+        try {
+            transport.receiveDatagramChannel().register(selector, SelectionKey.OP_READ, readiness);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public InetSocketAddress getManagedPort(UdpChannel channel, InetSocketAddress wanted) throws BindException {
+        // A closed socket keeps its port until the selector has dropped its key.
+        await(0);
+        if (wanted.getPort() != 0 || sourcePorts.first() == 0) {
+            return wanted;
+        }
+        int count = sourcePorts.last() - sourcePorts.first() + 1;
+        for (int attempt = 0; attempt < count; attempt++) {
+            nextPort = (nextPort + 1) % count;
+            if (takenPorts.add(sourcePorts.first() + nextPort)) {
+                return new InetSocketAddress(wanted.getAddress(), sourcePorts.first() + nextPort);
+            }
+        }
+        throw new BindException("all of cluster.sourcePorts are in use");
+    }
+
+    @Override
+    public void freeManagedPort(InetSocketAddress address) {
+        if (address != null) {
+            takenPorts.remove(address.getPort());
+        }
+    }
+
+    private ByteBuffer seal(ByteBuffer plain, int receiver) {
+        return protection == null ? plain : protection.seal(plain, receiver);
+    }
+
+    private int open(UnsafeBuffer datagram, int length) {
+        return protection == null ? length : protection.open(datagram, length);
+    }
+
+    @Override
+    public void close() throws IOException {
+        selector.close();
+    }
+
+    /** Sends data, and receives status messages and requests to retransmit. */
+    private final class Outbound extends SendChannelEndpoint {
+        private final Readiness readiness = new Readiness();
+        private final int receiver;
+        private long quietUntilNs = System.nanoTime();
+
+        Outbound(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
+            super(channel, status, driver);
+            receiver = memberAt.applyAsInt(channel.channelUri().get(CommonContext.ENDPOINT_PARAM_NAME, ""));
+        }
+
+        @Override
+        public void openDatagramChannel(AtomicCounter status) {
+            super.openDatagramChannel(status);
+            register(this, readiness);
+        }
+
+        @Override
+        public InetSocketAddress receive(ByteBuffer buffer) {
+            InetSocketAddress from = readiness.isReadable ? super.receive(buffer) : null;
+            readiness.isReadable = from != null;
+            return from;
+        }
+
+        @Override
+        public boolean isValidFrame(UnsafeBuffer buffer, int length) {
+            return super.isValidFrame(buffer, open(buffer, length));
+        }
+
+        /**
+         * A receiver repeats its request every 2 ms until the gap is filled. If each repetition were answered with all of a large
+         * gap, they would queue up faster than that. So a retransmission is short, and takes at most half of the time.
+         */
+        @Override
+        public void onNakMessage(NakFlyweight request, UnsafeBuffer buffer, int length, InetSocketAddress from) {
+            long startNs = System.nanoTime();
+            if (startNs - quietUntilNs >= 0) {
+                request.length(Math.min(request.length(), MAX_RETRANSMIT_LENGTH));
+                super.onNakMessage(request, buffer, length, from);
+                long endNs = System.nanoTime();
+                quietUntilNs = endNs + Math.min(endNs - startNs, MAX_QUIET_NS);
+            }
+        }
+
+        @Override
+        public int send(ByteBuffer buffer) {
+            int length = buffer.remaining();
+            return super.send(seal(buffer, receiver)) > 0 ? length : 0;
+        }
+
+        @Override
+        public int send(ByteBuffer buffer, InetSocketAddress to) {
+            int length = buffer.remaining();
+            return super.send(seal(buffer, receiver), to) > 0 ? length : 0;
+        }
+    }
+
+    /** Receives data, and sends status messages and requests to retransmit. */
+    private final class Inbound extends ReceiveChannelEndpoint {
+        private final Readiness readiness = new Readiness();
+
+        /** Of the datagram that is being dispatched. */
+        private int plainLength;
+
+        Inbound(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status, MediaDriver.Context driver) {
+            super(channel, dispatcher, status, driver);
+        }
+
+        @Override
+        public void openDatagramChannel(AtomicCounter status) {
+            super.openDatagramChannel(status);
+            register(this, readiness);
+        }
+
+        /** A follower's log arrives through these. Their class is final, so {@link #receive} does not see them. */
+        @Override
+        public int addDestination(ReceiveDestinationTransport transport) {
+            register(transport, readiness);
+            return super.addDestination(transport);
+        }
+
+        @Override
+        public InetSocketAddress receive(ByteBuffer buffer) {
+            InetSocketAddress from = readiness.isReadable ? super.receive(buffer) : null;
+            readiness.isReadable = from != null;
+            return from != null && UdpReachabilityProbe.echo(receiveDatagramChannel(), buffer, from) ? null : from;
+        }
+
+        /** Sees every datagram first, also those of destinations. */
+        @Override
+        public boolean isValidFrame(UnsafeBuffer buffer, int length) {
+            plainLength = open(buffer, length);
+            return super.isValidFrame(buffer, plainLength);
+        }
+
+        /** The consensus module insists on a UDP ingress, but only this node may propose, and it does so through IPC. */
+        @Override
+        public void onSetupMessage(
+                SetupFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
+            if (header.streamId() != AeronCluster.Configuration.INGRESS_STREAM_ID_DEFAULT) {
+                super.onSetupMessage(header, buffer, plainLength, from, index);
+            }
+        }
+
+        @Override
+        public int onDataPacket(
+                DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
+            return super.onDataPacket(header, buffer, plainLength, from, index);
+        }
+
+        @Override
+        protected void send(ByteBuffer buffer, int length, ImageConnection[] connections) {
+            ByteBuffer datagram = seal(buffer, ClusterDatagramCipher.ANY_RECEIVER);
+            super.send(datagram, datagram.remaining(), connections);
+        }
+
+        @Override
+        protected void send(ByteBuffer buffer, int length, int index, InetSocketAddress to) {
+            ByteBuffer datagram = seal(buffer, ClusterDatagramCipher.ANY_RECEIVER);
+            super.send(datagram, datagram.remaining(), index, to);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.epona.cluster.net;
+
+import io.aeron.driver.NameResolverAgent;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Resolves the members' names for Aeron without blocking its thread, which also sends the heartbeats. Thread-safe. */
+public final class MemberDnsCache implements NameResolverAgent {
+    private final Map<String, Optional<InetAddress>> byHost = new ConcurrentHashMap<>();
+
+    /** Looks a member's host up, which may block. A failure keeps the last known address. */
+    public InetAddress refresh(String host) throws UnknownHostException {
+        byHost.putIfAbsent(host, Optional.empty());
+        InetAddress address = InetAddress.getByName(host);
+        byHost.put(host, Optional.of(address));
+        return address;
+    }
+
+    @Override
+    public InetAddress resolve(String name, String uriParamName, boolean isReResolution) {
+        Optional<InetAddress> known = byHost.get(name);
+        // Aeron also passes addresses that it has resolved before.
+        return known != null ? known.orElse(null) : new InetSocketAddress(name, 0).getAddress();
+    }
+}

@@ -1,0 +1,142 @@
+package io.epona.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.cluster.NodeStateForJoin.Phase;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node's admission checks before it joins, with the state of its peers scripted by the test. */
+class ClusterJoinCoordinatorTest {
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private List<ClusterMember> members;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void findPorts() throws IOException {
+        members = FreeMemberPorts.find(3);
+    }
+
+    @AfterEach
+    void closePorts() {
+        CloseHelper.closeAll(opened);
+    }
+
+    private ClusterSettings settings(int node) {
+        return new ClusterSettings(
+                node, members, directory.resolve("node" + node + "/cluster"), ClusterSettings.MIN_LOG_LENGTH, 1_000);
+    }
+
+    private ClusterJoinCoordinator admission(int node) throws IOException {
+        ClusterSettings settings = settings(node);
+        NodeDataDirectories files =
+                new NodeDataDirectories(node, settings.directory(), directory.resolve("node" + node + "/journal"));
+        files.open();
+        ClusterSocketFactory network = new ClusterSocketFactory(settings);
+        PeerStatusPoller peers = new PeerStatusPoller(settings, network);
+        opened.add(peers);
+        AeronErrorLogger errors = new AeronErrorLogger(() -> {}, System::nanoTime);
+        return new ClusterJoinCoordinator(
+                new ClusterNodeContext(settings, files, network, peers, errors, new ClusterNodeCounters()), () -> false);
+    }
+
+    /** Starts a fake peer that reports this state and has no files to serve. */
+    private void open(int node, NodeStateForJoin state) throws IOException {
+        opened.add(PeerRequestServer.open(
+                members.get(node), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
+                    @Override
+                    public NodeStatusReport report(NodeStatusReport.Query query) {
+                        return NodeStatusReport.ofEarlierRelease(state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
+                    }
+
+                    @Override
+                    public ResyncPinnedFiles pin() throws IOException {
+                        throw new IOException("no files");
+                    }
+
+                    @Override
+                    public void scrub() {
+                        throw new UnsupportedOperationException("no files");
+                    }
+                }));
+    }
+
+    private NodeStateForJoin state(int node, Phase phase) {
+        return new NodeStateForJoin(node, settings(0).describe(), phase, 0, 1, 0, 0);
+    }
+
+    private String refusal(int node) {
+        return assertThrows(IOException.class, () -> admission(node).run()).getMessage();
+    }
+
+    @Test
+    void shouldBootstrapTogetherWithAllOtherNodes() throws IOException {
+        open(1, state(1, Phase.READY));
+        open(2, state(2, Phase.READY));
+
+        admission(0).run();
+
+        assertEquals("0", Files.readString(directory.resolve("node0/cluster/node")));
+    }
+
+    @Test
+    void shouldStartWithoutPeersIfItHasExistingState() throws IOException {
+        Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
+        Files.writeString(cluster.resolve("node"), "0");
+
+        admission(0).run();
+
+        Files.writeString(cluster.resolve("node"), "2");
+        assertTrue(refusal(0).contains("cluster.node=0 filesOf=2"));
+    }
+
+    @Test
+    void shouldRejectInconsistentMemberLists() throws IOException {
+        open(1, new NodeStateForJoin(1, "others", Phase.FOLLOWS, 0, 0, 0, 0));
+        assertTrue(refusal(0).startsWith("nodes differ in cluster.members"));
+    }
+
+    @Test
+    void shouldRejectADuplicateNodeId() throws IOException {
+        open(1, state(0, Phase.FOLLOWS));
+        assertTrue(refusal(0).startsWith("two nodes have one number"));
+        open(2, state(2, Phase.NEW));
+        String taken = assertThrows(IOException.class, () -> open(2, state(2, Phase.NEW)))
+                .getMessage();
+        assertTrue(taken.startsWith("cannot listen for other nodes, does this one run already?"), taken);
+    }
+
+    @Test
+    void shouldSurviveConnectionsFromNonMembers() throws IOException {
+        open(1, state(1, Phase.LEADS));
+        for (byte[] sent :
+                List.of(new byte[0], "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII))) {
+            try (Socket caller =
+                    new Socket(InetAddress.getLoopbackAddress(), members.get(1).port())) {
+                new DataOutputStream(caller.getOutputStream()).write(sent);
+                caller.shutdownOutput();
+                assertEquals(-1, new DataInputStream(caller.getInputStream()).read());
+            }
+        }
+        assertEquals(Optional.of(NodeFormatVersions.BASELINE), PeerConnection.format(members.get(1)));
+    }
+}

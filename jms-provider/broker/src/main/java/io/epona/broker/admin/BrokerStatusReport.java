@@ -1,0 +1,155 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.DequeueCounters;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.report.Report;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.store.PendingCorruptionReports;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.journal.Journal;
+import java.util.List;
+import org.agrona.concurrent.EpochClock;
+
+/** Reports the state of the whole broker in one row. */
+final class BrokerStatusReport implements Report {
+    private static final List<String> COLUMNS = List.of(
+            "startedMs",
+            "nowMs",
+            "durability",
+            "connections",
+            "lostConnections",
+            "sessions",
+            "consumers",
+            "waitingProducers",
+            "received",
+            "acknowledged",
+            "redelivered",
+            "deadLettered",
+            "expired",
+            "preparedBranches",
+            "oldestPreparedMs",
+            "memoryBytes",
+            "memoryLimitBytes",
+            "heapBudgetUsedBytes",
+            "heapBudgetBytes",
+            "heapBudgetRejections",
+            "socketBufferBytes",
+            "socketBufferBudgetBytes",
+            "sockets",
+            "socketBudget",
+            "journalBytes",
+            "journalNeededBytes",
+            "journalSegmentBytes",
+            "diskFreeBytes",
+            "diskFull",
+            "effectsVersion",
+            "supportedEffectsVersion",
+            "syncNs",
+            "failedRequests",
+            "limited",
+            "quarantined",
+            "damagedRecords",
+            "damagedInTransit",
+            "scrubbedBytes",
+            "lastScrubMs");
+
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final ProducerThrottle throttle;
+    private final BrokerCoreSettings settings;
+    private final ConnectionRegistry connections;
+    private final Journal journal;
+    private final EpochClock clock;
+    private final long startedMs;
+
+    BrokerStatusReport(
+            BrokerState state,
+            DeliveryScheduler deliveries,
+            ProducerThrottle throttle,
+            BrokerCoreSettings settings,
+            ConnectionRegistry connections,
+            Journal journal,
+            EpochClock clock) {
+        this.state = state;
+        this.deliveries = deliveries;
+        this.throttle = throttle;
+        this.settings = settings;
+        this.connections = connections;
+        this.journal = journal;
+        this.clock = clock;
+        this.startedMs = clock.time();
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) {
+        long nowMs = clock.time();
+        long prepared = 0;
+        long firstPreparedMs = nowMs;
+        for (XaBranch branch : state.branches().all()) {
+            if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+                prepared++;
+                firstPreparedMs = Math.min(firstPreparedMs, branch.preparedMs());
+            }
+        }
+        DequeueCounters exits = deliveries.statistics().all();
+        InMemoryMessageStore memory = state.stores().memory();
+        BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
+        boolean isDurable = settings.isDurable();
+        MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
+        PendingCorruptionReports damage = state.stores().damage();
+        page.add(
+                startedMs,
+                nowMs,
+                isDurable ? settings.durability().label() : "none",
+                (long) connections.count(),
+                (long) connections.lostCount(),
+                (long) connections.sessionCount(),
+                (long) connections.consumerCount(),
+                (long) throttle.waitingCount() + state.destinations().targets().waitingCount(),
+                state.publisher().publishedCount(),
+                exits.acknowledged(deliveries.removal().removedCount()),
+                exits.redelivered(),
+                exits.deadLettered(),
+                exits.expired(),
+                prepared,
+                nowMs - firstPreparedMs,
+                memory.used(),
+                memory.limit(),
+                throttle.heap().used(),
+                throttle.heap().limit(),
+                throttle.heap().rejectionCount(),
+                sockets.bufferBytes(),
+                sockets.bufferBudgetBytes(),
+                sockets.sockets(),
+                sockets.socketBudget(),
+                isDurable ? journal.logLength() : 0L,
+                isDurable ? journal.liveLength() : 0L,
+                isDurable ? journal.segmentLength() : 0L,
+                isDurable ? journal.usableSpace() : 0L,
+                journal.isFull(),
+                (long) state.effects().format().active(),
+                (long) EffectsSchemaVersions.SUPPORTED,
+                journal.syncTimes().sumNs(),
+                connections.failedRequestCount(),
+                exits.evicted(),
+                quarantine == null ? 0L : quarantine.messageCount(),
+                damage.damagedRecords(),
+                deliveries.statistics().damagedInTransit(),
+                damage.scrubbedBytes(),
+                damage.lastScrubMs());
+    }
+}

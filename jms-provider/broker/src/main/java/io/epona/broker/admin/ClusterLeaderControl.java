@@ -1,0 +1,50 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.ErrorCode;
+import java.util.Optional;
+
+/** The broker's access to the cluster that it leads. Event loop only. */
+public final class ClusterLeaderControl {
+    /** Null for a single broker. */
+    private Agreement agreement;
+
+    /** Makes the broker a cluster's leader. Called before it starts serving. */
+    public void attach(Agreement consensus) {
+        agreement = consensus;
+    }
+
+    /** Empty for a single broker. */
+    Optional<ClusterView> view() {
+        return agreement == null ? Optional.empty() : agreement.view();
+    }
+
+    /**
+     * Checks a request to step down. It names a term, because a client resends it to the next leader if the response is lost.
+     *
+     * @return false if that term has ended, so that nothing is left to do
+     */
+    boolean checkStepDown(long term) throws RequestRejectedException {
+        ClusterView view = view().orElseThrow(() -> rejection("broker is not part of a cluster"));
+        ClusterView.Member self = view.self();
+        if (term > self.term()) {
+            throw rejection("term has not begun: term=" + term + " current=" + self.term());
+        } else if (term < self.term() || self.role() != ClusterView.Role.LEADER) {
+            return false;
+        } else if (!view.canStop(view.node())) {
+            throw rejection("leader cannot step down, the other nodes do not form a quorum: leader=" + view.node()
+                    + " healthyFollowers=" + (view.healthyCount() - 1) + " quorum=" + view.quorum());
+        }
+        return true;
+    }
+
+    private static RequestRejectedException rejection(String reason) {
+        return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, reason);
+    }
+
+    void stepDown() {
+        agreement.stepDown();
+    }
+}

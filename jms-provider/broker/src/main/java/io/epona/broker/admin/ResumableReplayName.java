@@ -1,0 +1,59 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
+import io.epona.broker.recovery.BrokerState;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/**
+ * The name under which an unfinished replay can be resumed. It is journaled as a producer whose sequence is the replay
+ * number, so it survives a restart and expires with the replay. An empty name means none. Event loop only.
+ */
+final class ResumableReplayName {
+    /**
+     * The producer ids of replays, schedules and subscriptions lie near 0 and {@code Long.MIN_VALUE}; those of names
+     * lie far from both.
+     */
+    private static final long RANGE = 1L << 62;
+
+    private final BrokerState state;
+    private final boolean isEmpty;
+    private final long producer;
+
+    /** @param wanted a request whose target queue exists */
+    ResumableReplayName(BrokerState state, ReplayParameters wanted, String name) {
+        this.state = state;
+        isEmpty = name.isEmpty();
+        // A target that was deleted and recreated has a new number, and none of the messages replayed earlier.
+        int target = state.destinations().findQueue(wanted.target()).number();
+        String whole = String.join("\0", name, wanted.source().toString(), wanted.selector(), Integer.toString(target));
+        producer = RANGE
+                | UUID.nameUUIDFromBytes(whole.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits() & RANGE - 1;
+    }
+
+    /** Returns the number of the named replay; 0 if there is none. */
+    long replay() {
+        return isEmpty ? 0 : state.producers().lastSequence(producer);
+    }
+
+    /** Assigns the name to a replay, whose number must exceed that of all earlier ones. */
+    void assign(long replay, long nowMs) {
+        if (!isEmpty) {
+            state.effects().producerAdvanced(producer, replay);
+            state.producers().advance(producer, replay, state.effects().lastPosition());
+            keep(nowMs);
+        }
+    }
+
+    /** Restarts the name's retention period. */
+    void keep(long nowMs) {
+        state.producers().abandon(producer, nowMs);
+    }
+
+    /** @param replay the replay that the name must refer to; 0 for any */
+    void forget(long replay) {
+        if ((replay == 0 || replay == replay()) && state.producers().forget(producer)) {
+            state.effects().producerForgotten(producer);
+        }
+    }
+}

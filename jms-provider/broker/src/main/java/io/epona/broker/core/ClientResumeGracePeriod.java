@@ -1,0 +1,77 @@
+package io.epona.broker.core;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.BrokerSessionDependencies;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.JournalEffectWriter;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reserves messages after a restart for the connections that may still hold them, until the resume grace period ends.
+ * Event loop only.
+ */
+final class ClientResumeGracePeriod {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClientResumeGracePeriod.class);
+
+    private final BrokerCoreSettings settings;
+    private final BrokerEventLoop loop;
+    private final JournalEffectWriter effects;
+    private final DestinationRegistry destinations;
+    private final ConnectionRegistry connections;
+    private final Queue<MessageQueue> queues = new ArrayDeque<>();
+
+    ClientResumeGracePeriod(BrokerSessionDependencies service, ConnectionRegistry connections) {
+        this.settings = service.settings();
+        this.loop = service.loop();
+        this.effects = service.state().effects();
+        this.destinations = service.state().destinations();
+        this.connections = connections;
+    }
+
+    /** Starts the grace period. */
+    void start() {
+        for (MessageQueue queue : destinations.durableQueues()) {
+            if (!queue.awaitedHolders().isEmpty()) {
+                queues.add(queue);
+            }
+        }
+        if (!queues.isEmpty()) {
+            loop.schedule(settings.resumeGraceMs(), this::expire);
+        }
+    }
+
+    private void expire() {
+        for (MessageQueue queue = queues.poll(); queue != null; queue = queues.poll()) {
+            for (Object holder : queue.awaitedHolders().all()) {
+                ConnectionId connection = (ConnectionId) holder;
+                // A connection that has reconnected but not finished its resume stays attached, so that the next
+                // restart awaits it too.
+                if (!connections.isAttached(connection, queue)) {
+                    LOGGER.info(
+                            "consumer did not resume after the restart: client={} queue={}", connection, queue.name());
+                    effects.consumersDetached(connection, queue.number());
+                    queue.withhold(0, effects.lastPosition());
+                }
+                queue.awaitedHolders().remove(connection);
+            }
+        }
+        loop.requestCycle();
+    }
+
+    /**
+     * Whether any connection is still awaited. Until none is, the oldest part of the log may be the only record of it.
+     */
+    boolean isActive() {
+        while (!queues.isEmpty() && queues.peek().awaitedHolders().isEmpty()) {
+            queues.remove();
+        }
+        return !queues.isEmpty();
+    }
+}

@@ -1,0 +1,339 @@
+package io.epona.broker.delivery;
+
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.queue.MessageGroupKey;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.queue.OrderedQueueInserter;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.selector.MessageGroupReader;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Routes sent messages, stores them in the journal or memory, and adds them to their destination's queues. Event loop
+ * only.
+ */
+public final class SentMessageRouter {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SentMessageRouter.class);
+    private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
+
+    /** The delivery counts of an undelivered message that is in one queue. */
+    private static final IntArrayList NO_DELIVERIES = new IntArrayList(new int[1], 1, 0);
+
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final InMemoryMessageStore memory;
+    private final JournalReferenceCounts references;
+    private final boolean isJournalDurable;
+    private final EncodedMessage encoded = new EncodedMessage();
+    private final MessageGroupReader groups = new MessageGroupReader();
+    /** The message that {@link #encoded} wraps. */
+    private StoredMessage read;
+
+    private final LongArrayList againDueMs = new LongArrayList(new long[1], 1, 0);
+    private final IntArrayList durableTargets = new IntArrayList();
+    private final List<MessageQueue> selected = new ArrayList<>();
+    private final EpochClock clock;
+    private long lastNumber;
+    private long publishedCount;
+    /** Whether no number has been assigned since the last duty cycle ended. */
+    private boolean isNewCycle;
+
+    public SentMessageRouter(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            InMemoryMessageStore memory,
+            JournalReferenceCounts references,
+            boolean isJournalDurable,
+            EpochClock clock) {
+        this.destinations = destinations;
+        this.references = references;
+        this.effects = effects;
+        this.memory = memory;
+        this.isJournalDurable = isJournalDurable;
+        this.clock = clock;
+    }
+
+    public long lastNumber() {
+        return lastNumber;
+    }
+
+    /** Allocates the next number of the sequence that messages and transactions share. */
+    public long takeNumber() {
+        if (isNewCycle) {
+            isNewCycle = false;
+            begin(clock.time());
+        }
+        return ++lastNumber;
+    }
+
+    /**
+     * Called at the end of a duty cycle. The next message may arrive much later, so its number is aligned with the
+     * clock.
+     */
+    public void endCycle() {
+        isNewCycle = true;
+    }
+
+    /** The number of messages sent since the broker started, including those that no queue received. */
+    public long publishedCount() {
+        return publishedCount;
+    }
+
+    /** Counts messages sent to a target. */
+    public void onPublished(SendDestination target, long count) {
+        publishedCount += count;
+        target.onPublished(count);
+    }
+
+    /**
+     * Advances the message numbers to the wall-clock time in microseconds. Clients identify unacknowledged messages by
+     * number, and a message may be lost with the tail of the journal or with all of it, so its number must never be
+     * reused. This works because no broker sustains a million messages per second. Numbers also track the clock, so a
+     * number gives the message's arrival time.
+     */
+    public void begin(long nowMs) {
+        resumeAfter(TimeUnit.MILLISECONDS.toMicros(nowMs));
+    }
+
+    /** Ensures that later message numbers are greater than this one. */
+    public void resumeAfter(long number) {
+        lastNumber = Math.max(lastNumber, number);
+    }
+
+    /**
+     * Resolves and authorizes a message's destination.
+     *
+     * @param previous the target of the sender's previous message, which is tried first and is already authorized
+     */
+    public SendDestination route(StoredMessage message, SendDestination previous, DestinationAuthorizer sender)
+            throws RequestRejectedException {
+        requireWellFormed(message);
+        boolean isQueue = encoded.isForQueue();
+        if (!isQueue && encoded.destinationKind() != DestinationKind.TOPIC.value()) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "message destination is not a queue or topic: kind=" + encoded.destinationKind());
+        }
+        int at = encoded.offset(MessagePart.DESTINATION);
+        int length = encoded.length(MessagePart.DESTINATION);
+        if (previous != null
+                && !previous.isDeleted()
+                && previous.isQueue() == isQueue
+                && previous.hasName(encoded.buffer(), at, length)) {
+            return previous;
+        }
+        SendDestination known = destinations.targets().find(encoded.buffer(), at, length, isQueue);
+        if (known != null) {
+            sender.checkSend(known.nameText(), isQueue);
+            return known;
+        }
+        String name = encoded.text(MessagePart.DESTINATION);
+        sender.checkSend(name, isQueue);
+        return destinations.target(name, isQueue, sender);
+    }
+
+    /** Rejects a malformed message. May be called before the message is due to be processed. */
+    public void requireWellFormed(StoredMessage message) {
+        read(message);
+        if (!encoded.isWellFormed()) {
+            throw new ProtocolViolationException(
+                    ErrorCode.MALFORMED_FRAME, "message is truncated: length=" + message.length());
+        }
+    }
+
+    /** The queues that may receive a message that the broker has stored; none if its destination was deleted. */
+    public List<MessageQueue> queuesOf(StoredMessage message) {
+        read(message);
+        return destinations.queuesOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+    }
+
+    /** The priority of a message that the broker has stored. */
+    public int priorityOf(StoredMessage message) {
+        read(message);
+        return encoded.priority();
+    }
+
+    /** The durability level that the message's confirmation must wait for. */
+    public Durability levelOf(StoredMessage message) {
+        read(message);
+        return encoded.level(effects.defaultLevel());
+    }
+
+    /**
+     * Stores a message and adds it to the target's queues that accept it.
+     *
+     * @param sender null if the broker itself sends it
+     * @param origin the producer sequence that becomes durable with the message, or null
+     * @param endsGroup false within a transaction
+     * @return whether the message was journaled as persistent
+     */
+    public boolean publish(
+            SendDestination target,
+            StoredMessage message,
+            SendingConnectionIdentity sender,
+            ProducerSequence origin,
+            boolean endsGroup) {
+        onPublished(target, 1);
+        List<MessageQueue> queues = target.selected(message, sender, selected);
+        boolean isRetained = target.isRetained();
+        return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
+    }
+
+    /** Like {@link #publish}, but into these queues, regardless of the message's destination. */
+    boolean store(List<MessageQueue> queues, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
+        return store(queues, false, message, origin, endsGroup);
+    }
+
+    /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
+    private boolean store(
+            List<MessageQueue> queues,
+            boolean isRetained,
+            StoredMessage message,
+            ProducerSequence origin,
+            boolean endsGroup) {
+        read(message);
+        boolean isPersistent = isJournalDurable && encoded.isPersistent() && (isRetained || hasDurableQueue(queues));
+        if (queues.isEmpty() && !isPersistent) {
+            return false;
+        }
+        boolean isSpilled = !isPersistent && isJournalDurable && memory.isFull();
+        long number = takeNumber();
+        int priority = encoded.priority();
+        long expirationMs = encoded.expirationMs();
+        long dueMs = encoded.dueMs();
+        // Read the group before appending: an append may recycle the buffer that holds this message.
+        long group = groups.groupOf(encoded);
+        long position;
+        if (isPersistent || isSpilled) {
+            position = effects.messageAdded(
+                    number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
+        } else {
+            long slot = memory.store(message);
+            memory.retain(slot, queues.size() - 1);
+            position = ~slot;
+        }
+        if (queues.isEmpty()) {
+            return true;
+        }
+        int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
+        int share = QueueEntryAttributes.share(message.length(), traits);
+        for (int i = 0; i < queues.size(); i++) {
+            references.retain(position, share);
+            queues.get(i).add(number, position, message.length(), priority, expirationMs, dueMs, traits);
+            if (group != MessageGroupKey.NONE) {
+                queues.get(i).setLastGroup(priority, group);
+            }
+        }
+        return isPersistent;
+    }
+
+    /**
+     * Inserts a copy of a message from history into a subscription, in number order. The copy is journaled as a
+     * relocation, like those of compaction, so it does not count as a new message of the topic.
+     */
+    public void storeFromHistory(MessageQueue subscription, StoredMessage message, long number) {
+        read(message);
+        boolean isSpilled = !subscription.isDurable();
+        long dueMs = encoded.dueMs();
+        againDueMs.setLong(0, dueMs);
+        long position = effects.messageRelocated(
+                number, isSpilled, durableTargets(List.of(subscription)), NO_DELIVERIES, againDueMs, message);
+        add(subscription, message, number, position, dueMs, isSpilled);
+    }
+
+    /**
+     * Adds a message from history to a non-durable subscription by reference, without copying it.
+     *
+     * @param number the message number, higher than any that the subscription has received
+     * @param position the journal position, in a segment that is not about to be dropped
+     * @param dueMs the earliest delivery time, or 0 for no delay
+     */
+    public void addByReference(
+            MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
+        add(subscription, message, number, position, dueMs, false);
+    }
+
+    private void add(
+            MessageQueue subscription,
+            StoredMessage message,
+            long number,
+            long position,
+            long dueMs,
+            boolean isSpilled) {
+        read(message);
+        int traits = QueueEntryAttributes.of(1, isSpilled, 0);
+        references.retain(position, QueueEntryAttributes.share(message.length(), traits));
+        OrderedQueueInserter.add(
+                subscription,
+                new OrderedQueueInserter.Entry(
+                        number,
+                        position,
+                        message.length(),
+                        encoded.priority(),
+                        dueMs,
+                        traits,
+                        groups.groupOf(encoded)));
+    }
+
+    /** Decodes a message, unless it is the one that was decoded last. */
+    private void read(StoredMessage message) {
+        if (message != read) {
+            read = null;
+            if (!encoded.wrap(message.buffer(), message.offset(), message.length())) {
+                throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "not a message: " + encoded.describe());
+            }
+            read = message;
+        }
+    }
+
+    /** Logs a rejected message for which no sender awaits a response. */
+    public void logRejection(String sender, RequestRejectedException refusal) {
+        LOGGER.warn(
+                "message rejected: sender={} code={} reason={}",
+                sender,
+                refusal.code().label(),
+                refusal.getMessage());
+    }
+
+    public static boolean hasDurableQueue(List<MessageQueue> queues) {
+        for (int i = 0; i < queues.size(); i++) {
+            if (queues.get(i).isDurable()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private IntArrayList durableTargets(List<MessageQueue> queues) {
+        durableTargets.clear();
+        for (int i = 0; i < queues.size(); i++) {
+            MessageQueue queue = queues.get(i);
+            if (queue.isDurable()) {
+                durableTargets.addInt(queue.number());
+            }
+        }
+        return durableTargets;
+    }
+}

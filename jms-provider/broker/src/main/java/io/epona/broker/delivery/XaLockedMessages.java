@@ -1,0 +1,66 @@
+package io.epona.broker.delivery;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
+import java.util.Arrays;
+
+/**
+ * The messages of one queue that an XA branch has consumed and keeps locked. Stored in parallel arrays, because there
+ * may be very many.
+ */
+public final class XaLockedMessages {
+    private static final int INITIAL_CAPACITY = 8;
+
+    private QueueEntryChunk[] chunks = new QueueEntryChunk[INITIAL_CAPACITY];
+    private int[] handles = new int[INITIAL_CAPACITY];
+    private int count;
+    /** The message numbers; built on the first lookup. */
+    private LongHashSet numbers;
+
+    public void add(QueueEntryChunk chunk, int index) {
+        if (count == handles.length) {
+            chunks = Arrays.copyOf(chunks, count * 2);
+            handles = Arrays.copyOf(handles, count * 2);
+        }
+        chunks[count] = chunk;
+        handles[count] = chunk.handle(index);
+        count++;
+        if (numbers != null) {
+            numbers.add(chunk.number(index));
+        }
+    }
+
+    public int count() {
+        return count;
+    }
+
+    /** Uses a hash set, because a resuming client may look up every message. */
+    public boolean contains(long messageNumber) {
+        if (numbers == null) {
+            numbers = new LongHashSet();
+            forEach((chunk, index) -> numbers.add(chunk.number(index)));
+        }
+        return numbers.contains(messageNumber);
+    }
+
+    /** Visits the messages in the order in which they were consumed. */
+    public void forEach(QueueEntryVisitor visitor) {
+        for (int i = 0; i < count; i++) {
+            visitor.onEntry(chunks[i], chunks[i].resolve(handles[i]));
+        }
+    }
+
+    /** The numbers of the messages that are journaled in a durable queue. */
+    public LongArrayList durableNumbers() {
+        LongArrayList durable = new LongArrayList();
+        forEach((chunk, index) -> {
+            if (MessageRemover.isRecorded(MessageQueue.of(chunk), chunk, index)) {
+                durable.addLong(chunk.number(index));
+            }
+        });
+        return durable;
+    }
+}

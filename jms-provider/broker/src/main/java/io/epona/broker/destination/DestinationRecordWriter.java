@@ -1,0 +1,165 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournaledState;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Writes the journal records that create queues, topics and durable subscriptions, and rewrites them for checkpoints
+ * and compaction. It reads the tables of {@link DestinationRegistry} and never changes them.
+ */
+final class DestinationRecordWriter implements JournaledState {
+    private final DestinationPolicyResolver policies;
+    private final Map<String, MessageQueue> queues;
+    private final Int2ObjectHashMap<MessageQueue> queuesByNumber;
+    private final TopicRegistry topics;
+    private final Map<SubscriptionKey, DurableSubscription> subscriptions;
+    /** The position of the latest creation record of each queue, topic and subscription, by number. */
+    private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
+
+    /** Records to rewrite because they lie before {@link #rewriteBefore}, where the journal will be truncated. */
+    private final Queue<Consumer<JournalEffectWriter>> rewrites = new ArrayDeque<>();
+
+    private long rewriteBefore;
+
+    DestinationRecordWriter(
+            DestinationPolicyResolver policies,
+            Map<String, MessageQueue> queues,
+            Int2ObjectHashMap<MessageQueue> queuesByNumber,
+            TopicRegistry topics,
+            Map<SubscriptionKey, DurableSubscription> subscriptions) {
+        this.policies = policies;
+        this.queues = queues;
+        this.queuesByNumber = queuesByNumber;
+        this.topics = topics;
+        this.subscriptions = subscriptions;
+    }
+
+    void setPosition(int number, long position) {
+        recordedAt.put(number, position);
+    }
+
+    void forget(int number) {
+        recordedAt.remove(number);
+    }
+
+    void record(MessageQueue queue, JournalEffectWriter to) {
+        to.destinationCreated(queue.number(), true, queue.name());
+        recordedAt.put(queue.number(), to.lastPosition());
+        writeProperties(queue.number(), queue.name(), false, to);
+    }
+
+    void record(Topic topic, JournalEffectWriter to) {
+        to.destinationCreated(topic.number(), false, topic.name());
+        recordedAt.put(topic.number(), to.lastPosition());
+        writeProperties(topic.number(), topic.name(), true, to);
+    }
+
+    void record(DurableSubscription subscription, JournalEffectWriter to) {
+        write(subscription, to);
+        recordedAt.put(subscription.queue().number(), to.lastPosition());
+    }
+
+    /** Properties are written after their destination's creation record, which recovery must read first. */
+    private void writeProperties(int number, String name, boolean isTopic, JournalEffectWriter to) {
+        DestinationProperties properties = policies.properties(name, isTopic);
+        if (!properties.isEmpty()) {
+            to.propertiesSet(number, properties.values());
+        }
+    }
+
+    private static void write(DurableSubscription subscription, JournalEffectWriter to) {
+        SubscriptionKey key = subscription.key();
+        SubscriptionDefinition terms = subscription.terms();
+        to.subscriptionCreated(new JournalEffectWriter.SubscriptionFields(
+                subscription.queue().number(),
+                terms.topic().number(),
+                terms.isShared(),
+                terms.isNoLocal(),
+                key.clientId(),
+                key.name(),
+                SelectorTextParser.text(terms.selector())));
+    }
+
+    /** The records of all queues, topics and subscriptions. A topic precedes its subscriptions. */
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
+        queues.values()
+                .forEach(queue -> statements.add(to -> {
+                    to.destinationCreated(queue.number(), true, queue.name());
+                    writeProperties(queue.number(), queue.name(), false, to);
+                }));
+        topics.all()
+                .forEach(topic -> statements.add(to -> {
+                    to.destinationCreated(topic.number(), false, topic.name());
+                    writeProperties(topic.number(), topic.name(), true, to);
+                }));
+        subscriptions.values().forEach(subscription -> statements.add(to -> write(subscription, to)));
+        return statements;
+    }
+
+    /** Subscriptions are written after their topics, which recovery from this position must read first. */
+    @Override
+    public boolean rewriteBefore(long position, JournalEffectWriter to, int limit) {
+        if (position != rewriteBefore) {
+            // Build the list once: there may be very many destinations, and each step would scan nearly all.
+            rewriteBefore = position;
+            rewrites.clear();
+            listRewrites(position);
+        }
+        for (int i = 0; i < limit && !rewrites.isEmpty(); i++) {
+            rewrites.poll().accept(to);
+        }
+        return rewrites.isEmpty();
+    }
+
+    @Override
+    public long recordedLength() {
+        // An estimate: a name plus the record overhead.
+        return 64L * recordedAt.size();
+    }
+
+    private void listRewrites(long position) {
+        // Scan the position table, which is contiguous in memory, and not thousands of queue objects.
+        recordedAt.forEachLong((number, recordedPosition) -> {
+            MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
+            if (queue != null && !queue.fullName().isTopic()) {
+                scheduleRewrite(queue.number(), to -> record(queue, to));
+            }
+        });
+        topics.all().stream()
+                .filter(topic -> recordedAt.get(topic.number()) < position)
+                .forEach(topic -> scheduleRewrite(topic.number(), to -> record(topic, to)));
+        // List the subscriptions only after the topics are written: there may be new ones by then.
+        rewrites.add(to -> listSubscriptions(position));
+    }
+
+    private void listSubscriptions(long position) {
+        for (DurableSubscription subscription : subscriptions.values()) {
+            int number = subscription.queue().number();
+            long from = Math.max(position, recordedAt.get(subscription.topic().number()));
+            if (recordedAt.get(number) < from) {
+                scheduleRewrite(number, to -> record(subscription, to));
+            }
+        }
+    }
+
+    /** A record is not rewritten if its destination or subscription is deleted in the meantime. */
+    private void scheduleRewrite(int number, Consumer<JournalEffectWriter> statement) {
+        rewrites.add(to -> {
+            if (recordedAt.containsKey(number)) {
+                statement.accept(to);
+            }
+        });
+    }
+}

@@ -1,0 +1,173 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/** A queue or topic as the target of sends. Producers cache it, so it records whether it has been deleted. */
+public final class SendDestination {
+    /** A target without queues, which discards all messages. */
+    public static final SendDestination NOWHERE = new SendDestination(0, "", true, List.of(), Map.of(), null);
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final int number;
+    private final String text;
+    private final byte[] name;
+    private final boolean isQueue;
+    private List<MessageQueue> queues;
+    private final Map<MessageQueue, SubscriptionFilter> admissions;
+    /** Null for a queue. */
+    private final Topic topic;
+
+    private boolean isDeleted;
+    private boolean isRetained;
+    /** Null unless it has limits, or its senders are paused. */
+    private DestinationSendGate sendGate;
+
+    private SendDestination(
+            int number,
+            String text,
+            boolean isQueue,
+            List<MessageQueue> queues,
+            Map<MessageQueue, SubscriptionFilter> admissions,
+            Topic topic) {
+        this.number = number;
+        this.text = text;
+        this.name = text.getBytes(StandardCharsets.UTF_8);
+        this.isQueue = isQueue;
+        this.queues = queues;
+        this.admissions = admissions;
+        this.topic = topic;
+    }
+
+    static SendDestination of(MessageQueue queue) {
+        return new SendDestination(queue.number(), queue.name(), true, List.of(queue), Map.of(), null);
+    }
+
+    /** A topic's messages go to the matching subscriptions that exist at the time of the send. */
+    static SendDestination of(Topic topic) {
+        return new SendDestination(topic.number(), topic.name(), false, topic.subscriptions(), topic.admissions(), topic);
+    }
+
+    /** Counts messages sent to a topic. Queues count their own. */
+    public void onPublished(long count) {
+        if (topic != null) {
+            topic.onPublished(count);
+        }
+    }
+
+    /** The gate that may block or reject sends, or null. */
+    public DestinationSendGate sendGate() {
+        return sendGate;
+    }
+
+    void setSendGate(DestinationSendGate newIntake) {
+        sendGate = newIntake;
+    }
+
+    /** Whether the journal retains its messages, even those that are in no queue. */
+    public boolean isRetained() {
+        return isRetained;
+    }
+
+    void setRetained(boolean isNowRetained) {
+        isRetained = isNowRetained;
+    }
+
+    /** The number of the queue or topic; 0 if it does not survive a restart. */
+    public int number() {
+        return number;
+    }
+
+    /** The name of the queue or topic in UTF-8, to recognise it without decoding. */
+    public byte[] name() {
+        return name;
+    }
+
+    public String nameText() {
+        return text;
+    }
+
+    /** Whether these UTF-8 bytes are its name. */
+    public boolean hasName(DirectBuffer buffer, int offset, int length) {
+        if (length != name.length) {
+            return false;
+        }
+        // Compare from the end, where the names of many similar queues differ.
+        int at = length;
+        for (; at >= Long.BYTES; at -= Long.BYTES) {
+            long part = (long) LONGS.get(name, at - Long.BYTES);
+            if (part != buffer.getLong(offset + at - Long.BYTES, ByteOrder.LITTLE_ENDIAN)) {
+                return false;
+            }
+        }
+        while (at > 0 && name[at - 1] == buffer.getByte(offset + at - 1)) {
+            at--;
+        }
+        return at == 0;
+    }
+
+    public boolean isQueue() {
+        return isQueue;
+    }
+
+    /** Whether the destination has been deleted. */
+    public boolean isDeleted() {
+        return isDeleted;
+    }
+
+    /**
+     * Marks the target as deleted, so that producers look up its name again. It drops its queues: wildcard
+     * subscriptions outlive a topic, and a deleted topic would not be notified of their deletion.
+     */
+    public void retire() {
+        isDeleted = true;
+        queues = List.of();
+    }
+
+    /** All queues, regardless of selectors. */
+    public List<MessageQueue> queues() {
+        return queues;
+    }
+
+    /** Whether any of the queues filters messages. */
+    public boolean isSelective() {
+        return !admissions.isEmpty();
+    }
+
+    /**
+     * The queues that accept a message.
+     *
+     * @param sender null if the broker itself sends it
+     * @param scratch a scratch list for the result
+     */
+    public List<MessageQueue> selected(StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
+        if (admissions.isEmpty()) {
+            return queues;
+        }
+        scratch.clear();
+        for (int i = 0; i < queues.size(); i++) {
+            SubscriptionFilter admission = admissions.get(queues.get(i));
+            if (admission == null || admission.admits(message, sender)) {
+                scratch.add(queues.get(i));
+            }
+        }
+        return scratch;
+    }
+
+    String uri() {
+        return (isQueue ? "queue://" : "topic://") + nameText();
+    }
+
+    /** For errors. */
+    public String describe() {
+        return (isQueue ? "queue=" : "topic=") + nameText();
+    }
+}

@@ -1,0 +1,154 @@
+package io.epona.broker.destination;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationProperties;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * The send targets of the queues and topics that have been sent to, and the producers blocked on them. Event loop only.
+ */
+public final class SendDestinationRegistry {
+    private static final int MANY = 1_000;
+
+    private final DestinationPolicyResolver policies;
+    private final EpochClock clock;
+    private final SendDestinationHashTable queues = new SendDestinationHashTable();
+    private final SendDestinationHashTable topics = new SendDestinationHashTable();
+    private final Set<DestinationSendGate> awaited = new LinkedHashSet<>();
+    private final BacklogIndexRegistry backlogs;
+    private final DeadLetterRoutes routes;
+
+    public SendDestinationRegistry(DestinationPolicyResolver policies, EpochClock clock) {
+        this.policies = policies;
+        this.clock = clock;
+        this.backlogs = new BacklogIndexRegistry(policies);
+        this.routes = new DeadLetterRoutes(policies);
+    }
+
+    /** The backlogs of the destinations that have limits or a last-value key. */
+    public BacklogIndexRegistry backlogs() {
+        return backlogs;
+    }
+
+    long nowMs() {
+        return clock.time();
+    }
+
+    /** Returns null if nothing has been sent to the destination. */
+    SendDestination find(String name, boolean isQueue) {
+        return (isQueue ? queues : topics).find(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Like {@link #find(String, boolean)}, for a name as encoded in a message. */
+    public SendDestination find(DirectBuffer buffer, int offset, int length, boolean isQueue) {
+        return (isQueue ? queues : topics).find(buffer, offset, length);
+    }
+
+    /** Whether there are so many queues that the next ones are unlikely to be in the CPU cache. */
+    public boolean shouldPrefetch() {
+        return queues.count() >= MANY;
+    }
+
+    /** Announces a message that is probably for the queue with this name. {@link #fetch} follows. */
+    public void expect(DirectBuffer buffer, int offset, int length) {
+        queues.expect(buffer, offset, length);
+    }
+
+    /** Prefetches the queues of the announced messages into the CPU cache, and clears the announcements. */
+    public void fetch() {
+        queues.fetch();
+    }
+
+    SendDestination of(MessageQueue queue) {
+        SendDestination known = find(queue.name(), true);
+        return known == null ? add(queues, SendDestination.of(queue)) : known;
+    }
+
+    /** @param topic must not be a wildcard, to which nothing can be sent */
+    public SendDestination of(Topic topic) {
+        SendDestination known = find(topic.name(), false);
+        return known == null ? add(topics, SendDestination.of(topic)) : known;
+    }
+
+    /** The name of a destination's dead-letter queue, or empty. */
+    public String deadLetterQueueOf(String name, boolean isQueue) {
+        QueueName full = isQueue ? QueueName.ofQueue(name) : QueueName.ofTopic(name);
+        return routes.deadLetterQueue(full);
+    }
+
+    /** Whether the journal retains a topic's consumed messages. */
+    public boolean isRetained(Topic topic) {
+        return of(topic).isRetained();
+    }
+
+    /** Whether a topic has an age limit. */
+    public boolean limitsAge(Topic topic) {
+        return policies.limits(topic.name(), true).maxAgeMs() > 0;
+    }
+
+    private SendDestination add(SendDestinationHashTable all, SendDestination target) {
+        all.add(target);
+        applyPolicies(target);
+        return target;
+    }
+
+    /** Whether any destination may block or reject sends. */
+    public boolean mayReject() {
+        return policies.mayReject();
+    }
+
+    /** Applies the destination's current limits, retention and pause state. */
+    void applyPolicies(SendDestination target) {
+        DestinationLimits limits = policies.limits(target.nameText(), !target.isQueue());
+        DestinationProperties properties = policies.properties(target.nameText(), !target.isQueue());
+        target.setRetained(
+                policies.retention(target.nameText(), !target.isQueue()).isAny());
+        DestinationSendGate former = target.sendGate();
+        boolean isFree = !limits.isAny() && !properties.isPausedForSenders();
+        target.setSendGate(isFree ? null : new DestinationSendGate(this, target, limits, properties));
+        if (former != null) {
+            former.retire();
+        }
+    }
+
+    /** Retires the target of a deleted queue or topic. */
+    void remove(String name, boolean isQueue) {
+        SendDestination target = (isQueue ? queues : topics).remove(name.getBytes(StandardCharsets.UTF_8));
+        if (target != null) {
+            target.retire();
+            if (target.sendGate() != null) {
+                target.sendGate().retire();
+            }
+        }
+    }
+
+    void onAwaited(DestinationSendGate intake) {
+        awaited.add(intake);
+    }
+
+    /** Resumes producers that were blocked by a limit or a pause. Returns whether there were any. */
+    public boolean release() {
+        if (awaited.isEmpty()) {
+            return false;
+        }
+        boolean isAny = false;
+        for (DestinationSendGate intake : awaited.toArray(new DestinationSendGate[0])) {
+            isAny |= intake.release();
+            if (intake.waitingCount() == 0) {
+                awaited.remove(intake);
+            }
+        }
+        return isAny;
+    }
+
+    /** The number of blocked producers. */
+    public int waitingCount() {
+        return awaited.stream().mapToInt(DestinationSendGate::waitingCount).sum();
+    }
+}

@@ -1,0 +1,219 @@
+package io.epona.broker.integrity;
+
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.store.PendingCorruptionReports;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves messages that were {@linkplain PendingCorruptionReports reported} as damaged to the quarantine queue, in a separate task.
+ * The copy and the removal are one atomic group, so a crash leaves a message in exactly one of the two queues.
+ *
+ * <p>An in-flight message stays: its consumer received it intact, and the damage is found again if it is requeued.
+ * Event loop only.
+ */
+public final class DamagedMessageQuarantine {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DamagedMessageQuarantine.class);
+
+    /** How many messages one task moves; it also stops while the journal is saturated. */
+    private static final int BATCH_LIMIT = 100;
+
+    private static final long RETRY_MS = 1_000;
+
+    private final BrokerState state;
+    private final Journal journal;
+    private final DeliveryScheduler deliveries;
+    private final ProducerThrottle throttle;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final PendingCorruptionReports reports;
+    private final DamagedJournalRanges ranges;
+    private boolean isScheduled;
+    private boolean isSearchDue;
+
+    /** @param requestCheckpoint ensures that the next startup does not have to read the damaged log */
+    public DamagedMessageQuarantine(
+            BrokerState state,
+            IndexedJournal log,
+            DeliveryScheduler deliveries,
+            ProducerThrottle throttle,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            Runnable requestCheckpoint) {
+        this.state = state;
+        this.journal = log.journal();
+        this.deliveries = deliveries;
+        this.throttle = throttle;
+        this.loop = loop;
+        this.clock = clock;
+        this.reports = state.stores().damage();
+        this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
+        log.onDamage(reports::report);
+    }
+
+    /** Starts processing reports, including earlier ones. */
+    public void begin() {
+        reports.onReport(() -> schedule(0));
+        if (hasWork()) {
+            schedule(0);
+        }
+    }
+
+    private boolean hasWork() {
+        return isSearchDue
+                || !reports.entries().isEmpty()
+                || !reports.positions().isEmpty()
+                || !reports.orphans().isEmpty();
+    }
+
+    private void schedule(long delayMs) {
+        if (!isScheduled) {
+            isScheduled = true;
+            loop.schedule(delayMs, this::run);
+        }
+    }
+
+    private void run() {
+        isSearchDue |= !reports.positions().isEmpty();
+        reports.positions().forEach(ranges::examine);
+        reports.positions().clear();
+        if (isSearchDue) {
+            isSearchDue = false;
+            reportEntriesInRanges();
+        }
+        boolean hasRoom = true;
+        for (int left = BATCH_LIMIT; left > 0 && hasRoom && !journal.isSaturated(); left--) {
+            hasRoom = moveNext();
+        }
+        isScheduled = false;
+        if (hasWork()) {
+            schedule(hasRoom ? 1 : RETRY_MS);
+        }
+        loop.requestCycle();
+    }
+
+    /** A damaged record does not reliably identify its queues, so this scans all entries. It reads no message. */
+    private void reportEntriesInRanges() {
+        DestinationRegistry destinations = state.destinations();
+        Set<MessageQueue> queues = Collections.newSetFromMap(new IdentityHashMap<>());
+        destinations.durableQueues().forEach(queues::add);
+        destinations.temporaries().forEachQueue(queues::add);
+        destinations.topics().forEach(topic -> queues.addAll(topic.ownSubscriptions()));
+        for (MessageQueue queue : queues) {
+            queue.forEach((chunk, index) -> {
+                if (ranges.at(chunk.position(index)) != null) {
+                    reports.report(chunk, index);
+                }
+            });
+        }
+    }
+
+    /** Processes one report, if there is any. Returns false if the disk has no space for it. */
+    private boolean moveNext() {
+        List<PendingCorruptionReports.Orphan> orphans = reports.orphans();
+        if (!orphans.isEmpty()) {
+            PendingCorruptionReports.Orphan orphan = orphans.get(orphans.size() - 1);
+            if (!hasRoomFor(orphan.bytes().length)) {
+                return false;
+            }
+            store(new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes()), true);
+            orphans.remove(orphans.size() - 1);
+        } else if (!reports.entries().isEmpty()) {
+            PendingCorruptionReports.Entry entry = reports.entries().iterator().next();
+            if (!move(entry)) {
+                return false;
+            }
+            reports.entries().remove(entry);
+        }
+        return true;
+    }
+
+    private boolean hasRoomFor(int length) {
+        return !throttle.isDiskFull() && throttle.hasRoomFor(length);
+    }
+
+    private boolean move(PendingCorruptionReports.Entry entry) {
+        boolean[] isDone = {true};
+        MessageQueue queue = entry.queue();
+        for (int priority = 0; priority < MessageQueue.PRIORITIES && !queue.isDiscarded(); priority++) {
+            queue.visit(entry.number(), priority, (chunk, index) -> isDone[0] = move(queue, chunk, index));
+        }
+        return isDone[0];
+    }
+
+    private boolean move(MessageQueue queue, QueueEntryChunk chunk, int index) {
+        long position = chunk.position(index);
+        // Other subscriptions and adjacent records may be affected too.
+        isSearchDue |= ranges.examine(position);
+        if (chunk.isInFlight(index)) {
+            return true;
+        }
+        failOverIfReplicated(position);
+        if (!hasRoomFor(chunk.length(index))) {
+            return false;
+        }
+        boolean isRecorded = position >= 0 && queue.isDurable();
+        store(
+                new QuarantinedMessageRecord(
+                        queue.fullName(), position, deliveries.reader().salvage(chunk, index)),
+                !isRecorded);
+        LongArrayList removed = new LongArrayList();
+        deliveries.statistics().trace().onLeft(queue, chunk.number(index), "quarantined");
+        deliveries.remove(queue, chunk, index, removed);
+        deliveries.statistics().onTaken(queue, 1);
+        if (isRecorded) {
+            state.effects().messagesRemoved(queue.number(), removed, true);
+        }
+        return true;
+    }
+
+    /** Quarantining the message would be replicated, and would remove the intact copies on the other nodes. */
+    private void failOverIfReplicated(long position) {
+        DamagedJournalRanges.Range range = ranges.at(position);
+        if (journal.isReplicated() && range != null && range.isOfDisk()) {
+            throw JournalFailedException.damage(
+                    "message is damaged on this node's disk, failing over to another node: position=" + position);
+        }
+    }
+
+    private void store(QuarantinedMessageRecord record, boolean endsGroup) {
+        SendDestination target = target();
+        long number = state.publisher().takeNumber();
+        state.publisher().publish(target, record.encode(number, clock.time()), null, null, endsGroup);
+        LOGGER.error(
+                "damaged message quarantined: from={} messageId={} position={} to={}",
+                record.origin() == null ? "transaction" : record.origin().text(),
+                record.messageId(),
+                record.position(),
+                DestinationSettings.QUARANTINE_QUEUE);
+    }
+
+    private SendDestination target() {
+        try {
+            state.destinations().createQueue(DestinationSettings.QUARANTINE_QUEUE);
+            return state.destinations()
+                    .target(DestinationSettings.QUARANTINE_QUEUE, true, DestinationAuthorizer.BROKER);
+        } catch (RequestRejectedException e) {
+            throw new IllegalStateException("quarantine queue cannot be created", e);
+        }
+    }
+}

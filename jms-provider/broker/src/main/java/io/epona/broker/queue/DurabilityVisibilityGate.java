@@ -1,0 +1,25 @@
+package io.epona.broker.queue;
+
+/** Hides messages from consumers while they, or the records that enqueued them, are not durable. */
+final class DurabilityVisibilityGate {
+    private long durablePosition;
+    private long firstWithheld;
+
+    long durablePosition() {
+        return durablePosition;
+    }
+
+    /** Hides the messages in the journal from this position on. */
+    void hideFromPosition(long position) {
+        durablePosition = position;
+    }
+
+    /** Hides the messages from this number on. */
+    void hideFromNumber(long number) {
+        firstWithheld = number;
+    }
+
+    boolean hides(long position, long number) {
+        return position >= durablePosition || number >= firstWithheld;
+    }
+}

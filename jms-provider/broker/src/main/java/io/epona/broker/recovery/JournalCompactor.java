@@ -1,0 +1,353 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.store.JournaledState;
+import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.store.VerifyingJournalCursor;
+import io.epona.broker.store.VerifyingJournalCursor.StepResult;
+import io.epona.broker.transaction.LargeTransaction;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.timing.FlightRecorderDetector;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
+ * data, after copying the live data to the end. Works in short steps between frames.
+ *
+ * <p>The remaining log must suffice to recover without a checkpoint. So besides copying the segment's messages,
+ * compaction rewrites the other state recorded there: destinations, subscriptions, producer sequences, and the
+ * connections that may hold unacknowledged messages.
+ */
+public final class JournalCompactor implements QueueEntryVisitor {
+    private static final Logger LOGGER = LoggerFactory.getLogger(JournalCompactor.class);
+
+    /** The log may grow to this multiple of its live data, plus one segment. */
+    private static final int LENGTH_FACTOR = 2;
+
+    /** State to rewrite counts as large if it exceeds this fraction of a segment. */
+    private static final int LARGE_STATE_DIVISOR = 64;
+
+    /** The extra segments allowed if that state is large, so that it is rewritten less often. */
+    private static final int LARGE_STATE_EXTRA_SEGMENTS = 8;
+
+    /** Compaction copies at this multiple of the incoming rate, so that it catches up however much is live. */
+    private static final int RATE_FACTOR = 2;
+
+    /** The bounds of one step: the copies should not noticeably prolong the fsync that includes them. */
+    private static final int MIN_STEP_LENGTH = 64 * 1024;
+
+    private static final int MAX_STEP_LENGTH = 1024 * 1024;
+
+    /** How many bytes of the segment one step scans. */
+    private static final int SCAN_LENGTH = 1024 * 1024;
+
+    /** How many items of state other than messages one step rewrites. */
+    private static final int REWRITE_LIMIT = 1_000;
+
+    /** Compaction pauses while more than this many bytes are not yet durable. */
+    private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
+
+    /** How long compaction pauses after finding too little disk space. */
+    private static final long ROOM_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Journal journal;
+    private final BrokerState state;
+    private final List<JournaledState> recorded;
+    private final JournalRetention retained;
+    private final LongSupplier nanoTime;
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
+    /** The damaged positions in the segment. */
+    private final LongArrayList damaged = new LongArrayList();
+
+    private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
+    private final IntArrayList foundIndexes = new IntArrayList();
+    private final IntArrayList targets = new IntArrayList();
+    private final IntArrayList deliveryCounts = new IntArrayList();
+    private final LongArrayList duesMs = new LongArrayList();
+
+    private final CompactedStateSizeTracker rewritten = new CompactedStateSizeTracker();
+
+    private VerifyingJournalCursor cursor;
+    private JournalCompactionEvent event;
+    private MessageQueue visited;
+    private long segmentEnd;
+    /** The end of the log when a segment was last dropped. */
+    private long droppedPosition;
+
+    private long seenAppended;
+    private long seenLive;
+    private boolean isSuspended;
+    /** Whether only damaged messages remain in the segment. */
+    private boolean isAwaitingQuarantine;
+
+    private long reportedNs;
+    /** Since when the disk has lacked space for the next copy, which is larger than a segment; 0 if it has space. */
+    private long outOfRoomNs;
+
+    /**
+     * Created after recovery.
+     *
+     * @param recorded all journaled state other than messages
+     * @param retained the part of the log that is kept although it is not live
+     */
+    public JournalCompactor(
+            Journal journal,
+            BrokerState state,
+            List<JournaledState> recorded,
+            JournalRetention retained,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.retained = retained;
+        this.journal = journal;
+        this.state = state;
+        this.recorded = recorded;
+        effects = state.effects();
+        references = state.stores().references();
+        seenAppended = journal.appendPosition();
+        seenLive = journal.liveLength();
+    }
+
+    /**
+     * Performs one step if there is work.
+     *
+     * @return whether another step should follow
+     */
+    public boolean step() {
+        state.history().segments().markNewSegment(effects);
+        if (isSuspended || isOutOfRoom() || journal.appendPosition() - journal.durablePosition() > BACKLOG_LIMIT) {
+            return false;
+        }
+        int limit = stepLength();
+        // A reader may have pinned the segment since its compaction began.
+        if (cursor == null ? !begin() : retained.start() < segmentEnd) {
+            return false;
+        }
+        try {
+            long before = journal.appendPosition();
+            boolean isDone = copyLiveMessages(before + limit) && rewriteState();
+            if (event != null) {
+                event.addCopied(journal.appendPosition() - before);
+            }
+            if (isDone) {
+                drop();
+            }
+            seenAppended += journal.appendPosition() - before;
+        } catch (JournalFailedException e) {
+            // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
+            isSuspended = true;
+            LOGGER.error(
+                    "compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
+        }
+        return !isSuspended && !isAwaitingQuarantine && outOfRoomNs == 0 && (cursor != null || isNeeded());
+    }
+
+    private boolean isOutOfRoom() {
+        if (outOfRoomNs != 0 && nanoTime.getAsLong() - outOfRoomNs >= ROOM_PAUSE_NS) {
+            outOfRoomNs = 0;
+        }
+        return outOfRoomNs != 0;
+    }
+
+    /** Whether the disk has space for a copy of this size. */
+    private boolean hasRoomFor(long length) {
+        if (!journal.hasRoomFor(length)) {
+            // Never 0, which means that there is space.
+            outOfRoomNs = nanoTime.getAsLong() | 1;
+        }
+        return outOfRoomNs == 0;
+    }
+
+    /** A multiple of the bytes appended and freed since the last step. */
+    private int stepLength() {
+        long incoming = journal.appendPosition() - seenAppended;
+        long freed = Math.max(0, seenLive + incoming - journal.liveLength());
+        seenAppended = journal.appendPosition();
+        seenLive = journal.liveLength();
+        return (int) Math.max(MIN_STEP_LENGTH, Math.min(MAX_STEP_LENGTH, RATE_FACTOR * (incoming + freed)));
+    }
+
+    private boolean isNeeded() {
+        boolean hasOldSegment = journal.oldestEndPosition() != journal.oldestPosition()
+                && journal.oldestEndPosition() <= journal.durablePosition();
+        if (!hasOldSegment) {
+            return false;
+        }
+        long retainedStart = retained.start();
+        if (journal.oldestEndPosition() > retainedStart) {
+            return false;
+        }
+        // Dropping a segment rewrites its destinations, consumers, producers and branches. If there are many,
+        // compaction would keep creating work for itself; with 50,000 queues, more work than their messages cause.
+        long stateLength = Math.max(recordedLength(), rewritten.length());
+        boolean isStateLarge = stateLength > journal.segmentLength() / LARGE_STATE_DIVISOR;
+        long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
+        long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + stateLength) + spareLength;
+        return !isStateLarge && !journal.isOldestRetained() || retainedStart - journal.oldestPosition() > lengthLimit;
+    }
+
+    /** An estimate of the bytes that it takes to rewrite all state other than messages. */
+    private long recordedLength() {
+        long length = 0;
+        for (int i = 0; i < recorded.size(); i++) {
+            length += recorded.get(i).recordedLength();
+        }
+        return length;
+    }
+
+    private boolean begin() {
+        // On a full disk, the next segment's copies need the space of the last dropped one, which is freed once its
+        // copies are synced.
+        if (!isNeeded() || journal.isFull() && journal.syncedPosition() < droppedPosition) {
+            return false;
+        }
+        event = FlightRecorderDetector.isOn() ? JournalCompactionEvent.begun() : null;
+        segmentEnd = journal.oldestEndPosition();
+        long start = journal.isOldestRetained() ? journal.oldestPosition() : segmentEnd;
+        cursor = new VerifyingJournalCursor(journal.cursor(start, segmentEnd));
+        damaged.clear();
+        return true;
+    }
+
+    /** @return whether the segment has no live messages left */
+    private boolean copyLiveMessages(long appendLimit) {
+        long walkLimit = cursor.position() + SCAN_LENGTH;
+        isAwaitingQuarantine = false;
+        while (journal.isOldestRetained()) {
+            if (cursor.position() >= walkLimit || journal.appendPosition() >= appendLimit) {
+                return false;
+            }
+            StepResult found = cursor.next();
+            if (found == StepResult.END) {
+                awaitQuarantine();
+                return false;
+            } else if (found.isDamage()) {
+                damaged.addLong(cursor.start());
+                state.stores().damage().report(cursor.start());
+            } else if (found == StepResult.MESSAGE && !relocate(cursor.message())) {
+                cursor = new VerifyingJournalCursor(journal.cursor(cursor.start(), segmentEnd));
+                return false;
+            }
+            // Other live state is rewritten before the segment is dropped.
+        }
+        return true;
+    }
+
+    /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported repeatedly. */
+    private void awaitQuarantine() {
+        if (damaged.isEmpty()) {
+            throw new JournalFailedException(
+                    "segment is still referenced, but no live message was found in it: end=" + segmentEnd);
+        }
+        isAwaitingQuarantine = true;
+        if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
+            reportedNs = nanoTime.getAsLong();
+            damaged.forEachOrderedLong(state.stores().damage()::report);
+        }
+    }
+
+    /** @return false if the disk has no space for the copy */
+    private boolean relocate(JournalMessageRecord stored) {
+        StoredMessage message = stored.stored();
+        foundChunks.clear();
+        foundIndexes.clear();
+        targets.clear();
+        deliveryCounts.clear();
+        duesMs.clear();
+        int priority = state.publisher().priorityOf(message);
+        long number = stored.number();
+        if (stored.transaction() != 0) {
+            LargeTransaction open = state.large().find(stored.transaction());
+            if (open != null) {
+                boolean hasRoom = hasRoomFor(stored.length());
+                if (hasRoom) {
+                    state.large().relocate(open, stored, priority, cursor.start());
+                }
+                return hasRoom;
+            }
+            long shift = state.large().shift(stored.transaction());
+            if (shift < 0) {
+                return true;
+            }
+            number += shift;
+        }
+        List<MessageQueue> queues = state.publisher().queuesOf(message);
+        for (int i = 0; i < queues.size(); i++) {
+            visited = queues.get(i);
+            visited.visit(number, priority, this);
+        }
+        if (foundChunks.isEmpty()) {
+            return true;
+        } else if (!hasRoomFor(stored.length())) {
+            return false;
+        }
+        // A message that only non-durable subscriptions still hold must not survive a restart.
+        boolean isSpilled = stored.isSpilled() || targets.isEmpty();
+        long position = effects.messageRelocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
+        for (int i = 0; i < foundChunks.size(); i++) {
+            QueueEntryChunk chunk = foundChunks.get(i);
+            int index = foundIndexes.getInt(i);
+            references.release(chunk, index);
+            chunk.relocate(index, position, foundChunks.size());
+            references.retain(chunk, index);
+        }
+        return true;
+    }
+
+    @Override
+    public void onEntry(QueueEntryChunk chunk, int index) {
+        if (chunk.position(index) == cursor.start()) {
+            foundChunks.add(chunk);
+            foundIndexes.addInt(index);
+            if (visited.isDurable()) {
+                targets.addInt(visited.number());
+                deliveryCounts.addInt(chunk.deliveryCount(index));
+                duesMs.addLong(chunk.dueMs(index));
+            }
+        }
+    }
+
+    /** @return whether all state recorded only in this segment has been rewritten */
+    private boolean rewriteState() {
+        if (!hasRoomFor(recordedLength())) {
+            return false;
+        }
+        long start = journal.appendPosition();
+        boolean isDone = true;
+        for (int i = 0; i < recorded.size() && isDone; i++) {
+            isDone = recorded.get(i).rewriteBefore(segmentEnd, effects, REWRITE_LIMIT);
+        }
+        rewritten.add(start, journal.appendPosition());
+        return isDone;
+    }
+
+    private void drop() {
+        effects.numbersGiven(
+                state.publisher().lastNumber(), state.destinations().lastNumber());
+        ExpectedJournalStart.write(journal, effects.format().active(), segmentEnd);
+        journal.dropBefore(segmentEnd);
+        recorded.forEach(part -> part.forgetBefore(segmentEnd));
+        rewritten.forgetBefore(segmentEnd);
+        droppedPosition = journal.appendPosition();
+        cursor = null;
+        if (event != null) {
+            event.end(journal.logLength());
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.history.SegmentMessageNumberRanges;
+import io.epona.broker.settings.Retention;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalSegment;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Determines the part of the log that is retained for replay and history although it is not live. Event loop only. */
+public final class JournalRetention {
+    private static final Logger LOGGER = LoggerFactory.getLogger(JournalRetention.class);
+    private static final long UNKNOWN = -1;
+
+    /** With space for fewer segments, the disk would soon be full and new messages would be rejected. */
+    private static final int FREE_SEGMENTS = 2;
+
+    /** Roughly how long it takes until the space of a dropped segment is free. */
+    private static final long ROOM_CHECK_MS = 100;
+
+    private final Journal journal;
+    private final DestinationPolicyResolver policies;
+    private final EpochClock clock;
+    private List<Retention> retentions;
+    /** The bounds of the oldest retained segment. */
+    private long start;
+
+    private long end;
+    /** When the following segment was created, {@link #UNKNOWN} if there is none. */
+    private long endedMs;
+
+    private long roomCheckedMs;
+    private boolean isCutShort;
+    private boolean isWarned;
+    /** Retention was abandoned before this position because the disk was filling up. */
+    private long abandonedEnd;
+
+    private LongSupplier pinned = () -> Long.MAX_VALUE;
+    private BrokerState state;
+
+    public JournalRetention(Journal journal, DestinationPolicyResolver policies, EpochClock clock) {
+        this.journal = journal;
+        this.policies = policies;
+        this.clock = clock;
+    }
+
+    /** Also retains what readers have pinned, and the large transactions that were committed in the retained part. */
+    public void keepFor(LongSupplier oldestPin, BrokerState brokerState) {
+        pinned = oldestPin;
+        state = brokerState;
+    }
+
+    /** The first retained position, or the append position if nothing is retained. */
+    long start() {
+        long pin = pinned.getAsLong();
+        if (policies.retentions().isEmpty() && pin == Long.MAX_VALUE) {
+            return journal.appendPosition();
+        }
+        long wanted = Math.min(startOfKept(), pin);
+        if (state != null && wanted >= journal.oldestEndPosition() && beginsNeededTransaction(wanted)) {
+            wanted = journal.oldestPosition();
+        }
+        checkDiskSpace(Math.max(wanted, abandonedEnd));
+        // Once there is space again, pins also protect abandoned segments that still exist.
+        return Math.max(wanted, isCutShort ? abandonedEnd : Math.min(abandonedEnd, pin));
+    }
+
+    /**
+     * Whether a large transaction began in the oldest segment and is still open or was committed at or after a
+     * position.
+     */
+    private boolean beginsNeededTransaction(long position) {
+        if (!state.large().isAnyOpen() && !state.history().hasCommits()) {
+            return false;
+        }
+        SegmentMessageNumberRanges segments = state.history().segments();
+        long after = segments.dropped();
+        long last = segments.before(journal.oldestEndPosition());
+        return state.large().isAnyOpen(after, last)
+                || state.history().isAnyCommittedAfter(after, last, segments.before(position));
+    }
+
+    /** Stops retaining the segment at a position if the disk is filling up, unless it is the newest. */
+    private void checkDiskSpace(long position) {
+        long nowMs = clock.time();
+        if (Math.abs(nowMs - roomCheckedMs) < ROOM_CHECK_MS || position >= journal.appendPosition()) {
+            return;
+        }
+        roomCheckedMs = nowMs;
+        JournalSegment segment = journal.segment(Math.max(position, journal.oldestPosition()));
+        long segmentEnd = segment.basePosition() + segment.length();
+        if (segmentEnd >= journal.appendPosition() && !isCutShort) {
+            return;
+        }
+        boolean isFilling = !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
+        if (isFilling && !isWarned) {
+            isWarned = true;
+            LOGGER.warn("disk is filling up, so message retention is shortened: {}", describe());
+        }
+        isCutShort = isFilling;
+        if (isFilling && segmentEnd < journal.appendPosition()) {
+            abandonedEnd = segmentEnd;
+        }
+    }
+
+    private long startOfKept() {
+        List<Retention> wanted = policies.retentions();
+        if (wanted.isEmpty()) {
+            return journal.appendPosition();
+        }
+        if (wanted != retentions || start < journal.oldestPosition()) {
+            retentions = wanted;
+            moveToSegment(journal.oldestPosition());
+        }
+        long nowMs = clock.time();
+        while (hasEnded() && !isKept(nowMs)) {
+            moveToSegment(end);
+            isWarned &= start < abandonedEnd;
+        }
+        return start;
+    }
+
+    private String describe() {
+        return journal.describeSpace() + " retainedLength=" + journal.logLength();
+    }
+
+    private void moveToSegment(long position) {
+        JournalSegment segment = journal.segment(position);
+        start = segment.basePosition();
+        end = start + segment.length();
+        endedMs = UNKNOWN;
+    }
+
+    /** Whether a newer segment exists. */
+    private boolean hasEnded() {
+        if (endedMs == UNKNOWN && journal.appendPosition() > end) {
+            endedMs = journal.segment(end).createdMs();
+        }
+        return endedMs != UNKNOWN;
+    }
+
+    private boolean isKept(long nowMs) {
+        for (int i = 0; i < retentions.size(); i++) {
+            if (retentions.get(i).keeps(nowMs - endedMs, journal.appendPosition() - end)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

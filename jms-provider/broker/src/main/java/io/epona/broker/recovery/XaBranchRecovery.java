@@ -1,0 +1,241 @@
+package io.epona.broker.recovery;
+
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.effects.BranchAcknowledgedDecoder;
+import io.epona.broker.effects.BranchCompletedDecoder;
+import io.epona.broker.effects.BranchForgottenDecoder;
+import io.epona.broker.effects.BranchPendingDecoder;
+import io.epona.broker.effects.BranchPreparedDecoder;
+import io.epona.broker.effects.BranchSentDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.queue.ReclaimedMessageLocks;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.LargeTransaction;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.broker.transaction.XaBranchStore;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.protocol.BranchXid;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores prepared XA branches, and the outcomes of completed ones, from the effects in the journal. */
+public final class XaBranchRecovery {
+    private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchRecovery.class);
+    private static final XaBranchWork.XaBranchSend UNKNOWN_SEND = new XaBranchWork.XaBranchSend(null, null);
+
+    private final XaBranchStore store;
+    private final InMemoryMessageStore memory;
+    private final SentMessageRouter publisher;
+    private final LargeTransactionRecovery pending;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    /** The work read so far for each branch number. The prepare record of a branch comes last. */
+    private final Long2ObjectHashMap<RecoveredWork> works = new Long2ObjectHashMap<>();
+
+    private static final class RecoveredWork {
+        private final XaBranchWork sent;
+        /** The numbers of the messages that the branch consumed, by queue. */
+        private final Map<Integer, LongArrayList> locked = new HashMap<>();
+
+        private final LongArrayList larges = new LongArrayList();
+        /** The position of the branch's first record. */
+        private final long position;
+
+        private BranchXid xid;
+
+        private RecoveredWork(XaBranchWork sent, long position) {
+            this.sent = sent;
+            this.position = position;
+        }
+    }
+
+    /** Looks up queues by number once all are recovered. */
+    @FunctionalInterface
+    interface QueueLookup {
+        /** Returns null if the queue was deleted. */
+        MessageQueue byNumber(int number);
+    }
+
+    public XaBranchRecovery(
+            XaBranchStore store,
+            InMemoryMessageStore memory,
+            SentMessageRouter publisher,
+            LargeTransactionRecovery pending) {
+        this.pending = pending;
+        this.store = store;
+        this.memory = memory;
+        this.publisher = publisher;
+    }
+
+    /**
+     * Applies an effect if it concerns an XA branch.
+     *
+     * @return false for any other effect
+     */
+    boolean apply(int type, DirectBuffer buffer, int offset, long position) {
+        switch (type) {
+            case BranchSentDecoder.TEMPLATE_ID -> addSent(buffer, offset, position);
+            case BranchPendingDecoder.TEMPLATE_ID -> addPending(buffer, offset, position);
+            case BranchAcknowledgedDecoder.TEMPLATE_ID -> addAcknowledged(buffer, offset, position);
+            case BranchPreparedDecoder.TEMPLATE_ID -> prepare(buffer, offset, position);
+            case BranchCompletedDecoder.TEMPLATE_ID -> complete(buffer, offset, position);
+            case BranchForgottenDecoder.TEMPLATE_ID -> forget(buffer, offset);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private RecoveredWork work(long branch, long position) {
+        RecoveredWork work = works.get(branch);
+        if (work == null || work.xid != null) {
+            // Compaction or a checkpoint repeats all records of the branch.
+            drop(branch);
+            work = new RecoveredWork(store.newWork(), position);
+            works.put(branch, work);
+            publisher.resumeAfter(branch);
+        }
+        return work;
+    }
+
+    private void drop(long branch) {
+        RecoveredWork work = works.remove(branch);
+        if (work != null) {
+            work.sent.clear();
+        }
+    }
+
+    private void addSent(DirectBuffer buffer, int offset, long position) {
+        BranchSentDecoder effect = new BranchSentDecoder().wrapAndApplyHeader(buffer, offset, header);
+        RecoveredWork work = work(effect.branch(), position);
+        int length = effect.messageLength();
+        int start = effect.limit() + BranchSentDecoder.messageHeaderLength();
+        work.sent.addSent(memory.store(new StoredMessage(buffer, start, length, effect.checksum())), UNKNOWN_SEND);
+    }
+
+    private void addPending(DirectBuffer buffer, int offset, long position) {
+        BranchPendingDecoder effect = new BranchPendingDecoder().wrapAndApplyHeader(buffer, offset, header);
+        work(effect.branch(), position).larges.addLong(effect.transaction());
+    }
+
+    private void addAcknowledged(DirectBuffer buffer, int offset, long position) {
+        BranchAcknowledgedDecoder effect = new BranchAcknowledgedDecoder().wrapAndApplyHeader(buffer, offset, header);
+        LongArrayList locked = work(effect.branch(), position)
+                .locked
+                .computeIfAbsent((int) effect.queue(), queue -> new LongArrayList());
+        for (BranchAcknowledgedDecoder.NumbersDecoder number : effect.numbers()) {
+            locked.addLong(number.number());
+        }
+    }
+
+    private void prepare(DirectBuffer buffer, int offset, long position) {
+        BranchPreparedDecoder effect = new BranchPreparedDecoder().wrapAndApplyHeader(buffer, offset, header);
+        long number = effect.branch();
+        ConnectionId connection = new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow());
+        long startedMs = effect.startedMs();
+        long preparedMs = effect.preparedMs();
+        int formatId = effect.formatId();
+        LongArrayList producers = new LongArrayList();
+        effect.producers().forEach(producer -> producers.addLong(producer.producerId()));
+        BranchXid xid = BranchXid.of(formatId, globalId(effect), qualifier(effect));
+        RecoveredWork work = work(number, position);
+        work.xid = xid;
+        XaBranch branch = new XaBranch(
+                xid, new XaBranchRecordEncoder.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
+        producers.forEachLong(branch::addProducer);
+        work.sent.restoreSender(senderOf(branch));
+        branch.prepare(number, preparedMs);
+        store.outcomes().remove(xid);
+        store.add(branch);
+        store.recordedAt(branch, work.position, position);
+    }
+
+    private static SendingConnectionIdentity senderOf(XaBranch branch) {
+        return new SendingConnectionIdentity(branch.origin().connection(), branch.origin().clientId());
+    }
+
+    private static byte[] globalId(BranchPreparedDecoder effect) {
+        byte[] id = new byte[effect.globalIdLength()];
+        effect.getGlobalId(id, 0, id.length);
+        return id;
+    }
+
+    private static byte[] qualifier(BranchPreparedDecoder effect) {
+        byte[] id = new byte[effect.qualifierLength()];
+        effect.getQualifier(id, 0, id.length);
+        return id;
+    }
+
+    private void complete(DirectBuffer buffer, int offset, long position) {
+        BranchCompletedDecoder effect = new BranchCompletedDecoder().wrapAndApplyHeader(buffer, offset, header);
+        byte[] globalId = new byte[effect.globalIdLength()];
+        effect.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[effect.qualifierLength()];
+        effect.getQualifier(qualifier, 0, qualifier.length);
+        BranchXid xid = BranchXid.of(effect.formatId(), globalId, qualifier);
+        XaBranch branch = store.find(xid);
+        if (branch != null) {
+            drop(branch.number());
+            store.remove(branch);
+        }
+        store.outcomes().put(xid, effect.outcome(), effect.completedMs(), position);
+    }
+
+    private void forget(DirectBuffer buffer, int offset) {
+        BranchForgottenDecoder effect = new BranchForgottenDecoder().wrapAndApplyHeader(buffer, offset, header);
+        byte[] globalId = new byte[effect.globalIdLength()];
+        effect.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[effect.qualifierLength()];
+        effect.getQualifier(qualifier, 0, qualifier.length);
+        store.outcomes().remove(BranchXid.of(effect.formatId(), globalId, qualifier));
+    }
+
+    private void claim(XaBranch branch, long number) {
+        LargeTransaction transaction = pending.claim(number);
+        if (transaction == null) {
+            LOGGER.warn("messages of an in-doubt transaction are lost: xid={} transaction={}", branch.xid(), number);
+        } else {
+            branch.work().addLarge(transaction, senderOf(branch));
+        }
+    }
+
+    private static void lock(XaBranch branch, MessageQueue queue, LongArrayList messageNumbers) {
+        if (queue != null) {
+            messageNumbers.forEachLong(number -> ReclaimedMessageLocks.lockNumber(
+                    queue, number, (chunk, index) -> branch.work().addConsumed(queue, chunk, index)));
+        }
+    }
+
+    /** Called after the whole journal is read: locks the messages that prepared branches consumed. */
+    void finish(QueueLookup queues, long nowMs) {
+        store.outcomes().finishRecovery(nowMs);
+        for (XaBranch branch : store.all()) {
+            RecoveredWork work = works.get(branch.number());
+            work.larges.forEachLong(number -> claim(branch, number));
+            work.locked.forEach((number, messages) -> lock(branch, queues.byNumber(number), messages));
+            LOGGER.info(
+                    "transaction in doubt: xid={} preparedMs={} clientId={} sent={} consumed={}",
+                    branch.xid(),
+                    branch.preparedMs(),
+                    branch.origin().clientId(),
+                    branch.work().sentCount(),
+                    branch.work().consumedCount());
+        }
+        works.values().forEach(work -> {
+            if (work.xid == null) {
+                work.sent.clear();
+            }
+        });
+        works.clear();
+    }
+}

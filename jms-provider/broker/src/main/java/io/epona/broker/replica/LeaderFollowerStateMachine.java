@@ -1,0 +1,398 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalRecoveryHandler;
+import io.epona.journal.SegmentJournal;
+import io.epona.protocol.WaitTimeouts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives one cluster node through its roles: it is a follower until it is elected, the leader until it is deposed, and
+ * then a follower again. Each change back to follower reopens the journal; consensus callbacks block meanwhile.
+ *
+ * <p>Thread-safe. The consensus layer calls on its own thread; the thread that starts a broker waits in {@link #open}.
+ */
+public final class LeaderFollowerStateMachine implements Agreement.Member, AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderFollowerStateMachine.class);
+
+    /** How long a stopping leader waits for its last proposals to be committed. */
+    private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long SETTLE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int MARKS_PER_SEGMENT = 16;
+    private static final long NOT_ELECTED = -1;
+
+    private final Agreement consensus;
+    private final long scrubRate;
+    private Membership membership = Membership.OUT;
+    private boolean isClosed;
+    private Throwable failure;
+    /** Null unless the node is a follower. */
+    private FollowerJournal standby;
+    /** The term to lead once the thread in {@link #open} has woken up. */
+    private long electedTerm = NOT_ELECTED;
+    /** Null unless the node is the leader. */
+    private volatile ReplicatingLeaderJournal leading;
+
+    /** Null while the files are closed. */
+    private FollowerJournal files;
+
+    private DurabilityListener broker;
+    private Place batchId = Place.START;
+    private int lossCount;
+    /** The journal position that must be fsynced for the last snapshot, and the matching Raft log position. */
+    private long snapshotEnd;
+
+    private long snapshotLogPosition;
+    private long syncedLogPosition;
+    /** Of the journal that was opened last; null before the first. */
+    private volatile ReplicationProgress progress;
+
+    private volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
+    private final ClusterClock clock;
+
+    private enum Membership {
+        OUT,
+        ADMITTED,
+        JOINED
+    }
+
+    /** @param scrubRate see {@link #scrubRate} */
+    public LeaderFollowerStateMachine(Agreement consensus, long scrubRate) {
+        this.scrubRate = scrubRate;
+        this.consensus = consensus;
+        this.clock = new ClusterClock(consensus.clock(), System::nanoTime);
+    }
+
+    /**
+     * Opens this node's journal and acts as a follower until it is elected.
+     *
+     * @param onRecovered receives the journal's records, and then each committed record
+     * @param listener is notified of the commit position, and of the loss of leadership as a failure
+     * @return the new leader's journal
+     */
+    public Journal open(JournalConfig config, JournalRecoveryHandler onRecovered, DurabilityListener listener)
+            throws JournalOpenException {
+        admit(config.directory());
+        ReplicationProgress recovered = new ReplicationProgress(
+                onRecovered, new ReplicationBatchIndex(config.segmentLength() / MARKS_PER_SEGMENT));
+        SegmentJournal opened = SegmentJournal.open(config, recovered, new FilesListener());
+        Journal journal = null;
+        try {
+            journal = follow(new FollowerJournal(config.directory(), opened, onRecovered, recovered, clock), listener);
+            return journal;
+        } finally {
+            if (journal == null) {
+                opened.close();
+            }
+        }
+    }
+
+    private void admit(Path journal) throws JournalOpenException {
+        synchronized (this) {
+            if (membership != Membership.OUT) {
+                return;
+            }
+        }
+        try {
+            consensus.admit(journal);
+        } catch (IOException e) {
+            throw cannotJoin(e);
+        }
+        synchronized (this) {
+            membership = Membership.ADMITTED;
+            // These referred to the files before a resync.
+            snapshotEnd = 0;
+            snapshotLogPosition = 0;
+            syncedLogPosition = 0;
+        }
+    }
+
+    /**
+     * Requests a resync at the next {@link #open} if damaged files caused the broker's failure.
+     *
+     * @return whether the node will resync
+     */
+    public boolean resyncAfter(Throwable brokerFailure) {
+        for (Throwable cause = brokerFailure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof JournalCorruptException
+                    || cause instanceof JournalFailedException failed && failed.isDamage()) {
+                boolean isPossible =
+                        consensus.resync(new NodeResyncRequiredException(NodeResyncReason.JOURNAL_DAMAGED, cause.getMessage()));
+                if (isPossible) {
+                    onLeft();
+                }
+                return isPossible;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public synchronized void onLeft() {
+        onDeposed();
+        membership = Membership.OUT;
+        notifyAll();
+    }
+
+    /** Listens to the local journal only: completed writes, which end backpressure, and failures. */
+    private final class FilesListener implements DurabilityListener {
+        @Override
+        public void onDurable(long position) {
+            ReplicatingLeaderJournal journal = leading;
+            if (journal != null) {
+                journal.onWritten();
+            }
+        }
+
+        @Override
+        public void onFailed(Throwable cause) {
+            LeaderFollowerStateMachine.this.onFailed(cause);
+        }
+    }
+
+    private synchronized Journal follow(FollowerJournal newStandby, DurabilityListener listener)
+            throws JournalOpenException {
+        progress = newStandby.progress();
+        LOGGER.info("node follows: place={} logPosition={}", progress.batchId(), progress.logPosition());
+        standby = newStandby;
+        files = newStandby;
+        notifyAll();
+        try {
+            if (membership == Membership.ADMITTED && !isStopped()) {
+                membership = Membership.JOINED;
+                consensus.join(this, progress.logPosition());
+            }
+            while (electedTerm == NOT_ELECTED && isMember()) {
+                wait();
+            }
+            if (isStopped()) {
+                throw new JournalOpenException(
+                        failure == null ? "node was stopped while it was a follower" : "node failed: cause=" + failure,
+                        failure);
+            } else if (!isMember()) {
+                lossCount++;
+                throw new JournalOpenException("node closes its files to resync", null);
+            }
+            broker = listener;
+            leading = new ReplicatingLeaderJournal(newStandby, electedTerm, consensus, clock, listener, this::release);
+            return leading;
+        } catch (IOException e) {
+            throw cannotJoin(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new JournalOpenException("interrupted while the node was a follower", e);
+        } finally {
+            standby = null;
+            files = leading == null ? null : files;
+            electedTerm = NOT_ELECTED;
+        }
+    }
+
+    private static JournalOpenException cannotJoin(IOException cause) {
+        return new JournalOpenException("node cannot join its cluster: cause=" + cause.getMessage(), cause);
+    }
+
+    private boolean isStopped() {
+        return isClosed || failure != null;
+    }
+
+    private boolean isMember() {
+        return membership == Membership.JOINED && !isStopped();
+    }
+
+    /** The consensus layer of this node. */
+    public Agreement consensus() {
+        return consensus;
+    }
+
+    /** The clock for a broker on this node. */
+    public EpochClock clock() {
+        return clock;
+    }
+
+    @Override
+    public int activeEffectsVersion() {
+        ReplicationProgress current = progress;
+        return current == null ? EffectsSchemaVersions.BASELINE : current.effectsVersion();
+    }
+
+    /** The highest effects version that all members have advertised since this node was elected. Never blocks. */
+    public int commonEffectsVersion() {
+        return commonEffectsVersion;
+    }
+
+    @Override
+    public synchronized void onCommonEffectsVersion(int version) {
+        if (version != commonEffectsVersion) {
+            commonEffectsVersion = version;
+            if (leading != null) {
+                // An idle broker needs a duty cycle to notice.
+                broker.onDurable(leading.durablePosition());
+            }
+        }
+    }
+
+    /** The last batch that this node has. */
+    public synchronized Place batchId() {
+        return batchId;
+    }
+
+    /** How often this node has lost the leadership, or has closed its files to resync. */
+    public synchronized int lossCount() {
+        return lossCount;
+    }
+
+    @Override
+    public synchronized void onTerm(long term, boolean isLeader) {
+        LOGGER.info("term begins: term={} leads={}", term, isLeader);
+        onDeposed();
+        // A member may have been downgraded since this node last led.
+        commonEffectsVersion = EffectsSchemaVersions.BASELINE;
+        if (isLeader && awaitOpenJournal()) {
+            standby.requireCommitted();
+            clock.onElected();
+            electedTerm = term;
+            notifyAll();
+        }
+    }
+
+    /** Waits until the journal is open, as follower or leader; returns false if the node has left the cluster. */
+    private boolean awaitOpenJournal() {
+        boolean wasInterrupted = false;
+        while (standby == null && leading == null && isMember()) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return isMember();
+    }
+
+    @Override
+    public synchronized void onBatch(Place newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
+        if (!awaitOpenJournal()) {
+            return;
+        } else if (leading != null) {
+            leading.onCommitted(newBatchId, logPosition);
+        } else {
+            standby.onBatch(newBatchId, batch, offset, length, logPosition);
+        }
+        batchId = newBatchId;
+    }
+
+    @Override
+    public synchronized void onSnapshot(long logPosition) {
+        if (awaitOpenJournal()) {
+            snapshotEnd = leading != null ? leading.sync() : standby.sync();
+            // Not the snapshot's own position, which a restart would not find in the journal.
+            snapshotLogPosition = leading != null ? leading.recordedLogPosition() : progress.logPosition();
+        }
+    }
+
+    @Override
+    public synchronized long syncedLogPosition() {
+        boolean isThere = leading != null || standby != null;
+        if (isThere
+                && (leading != null ? leading.syncedPosition() : standby.files().syncedPosition()) >= snapshotEnd) {
+            syncedLogPosition = snapshotLogPosition;
+        }
+        return syncedLogPosition;
+    }
+
+    @Override
+    public ResyncPinnedJournal pinJournal() throws IOException {
+        FollowerJournal open;
+        synchronized (this) {
+            open = files;
+        }
+        if (open == null) {
+            throw new IOException("journal is not open");
+        }
+        return open.pin();
+    }
+
+    @Override
+    public LastCommittedJournalBatch head() {
+        ReplicationProgress current = progress;
+        return current == null ? LastCommittedJournalBatch.START : current.head();
+    }
+
+    @Override
+    public long scrubRate() {
+        return scrubRate;
+    }
+
+    @Override
+    public synchronized void onDeposed() {
+        electedTerm = NOT_ELECTED;
+        if (leading != null) {
+            ReplicatingLeaderJournal former = leading;
+            leading = null;
+            lossCount++;
+            former.depose();
+        }
+    }
+
+    /** Called when the leader's journal closes; waits for outstanding proposals. */
+    private void release(ReplicatingLeaderJournal journal) {
+        long startNs = System.nanoTime();
+        while (!journal.isDeposed() && !journal.isSettled()) {
+            if (System.nanoTime() - startNs >= SETTLE_NS) {
+                WaitTimeouts.warn("replicationCommit", TimeUnit.NANOSECONDS.toMillis(SETTLE_NS));
+                break;
+            }
+            LockSupport.parkNanos(SETTLE_PAUSE_NS);
+        }
+        synchronized (this) {
+            if (leading == journal) {
+                leading = null;
+            }
+            files = null;
+        }
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        DurabilityListener served;
+        synchronized (this) {
+            if (isStopped()) {
+                return;
+            }
+            failure = cause;
+            served = leading == null ? null : broker;
+            notifyAll();
+        }
+        LOGGER.error("node failed: cause={}", cause.toString(), cause);
+        if (served != null) {
+            served.onFailed(cause);
+        }
+    }
+
+    /** Leaves the cluster; a thread waiting in {@link #open} gets an exception. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+            notifyAll();
+        }
+        consensus.close();
+    }
+}

@@ -1,0 +1,59 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.store.JournalEffectSink;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.SegmentJournal;
+import java.nio.file.Path;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** Applies batches to the journal of a stopped node, without a broker. Not thread-safe. */
+public final class OfflineReplicationApplier implements AutoCloseable {
+    private final ReplicationProgress progress =
+            new ReplicationProgress(view -> {}, new ReplicationBatchIndex(Integer.MAX_VALUE));
+    private final SegmentJournal files;
+    private final FollowerJournal standby;
+
+    /** Locks the journal and reads all of it. */
+    public OfflineReplicationApplier(Path directory) throws JournalOpenException {
+        JournalConfig config = JournalConfig.builder(directory).build();
+        files = SegmentJournal.open(config, progress, new DurabilityListener() {
+            @Override
+            public void onDurable(long position) {
+                // Closing waits for the disk.
+            }
+
+            @Override
+            public void onFailed(Throwable cause) {
+                // The next write or the close throws.
+            }
+        });
+        standby = new FollowerJournal(
+                directory, files, view -> {}, progress, new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime));
+    }
+
+    public LastCommittedJournalBatch head() {
+        return progress.head();
+    }
+
+    /**
+     * Appends a batch unless the journal has it.
+     *
+     * @throws NodeResyncRequiredException if it does not continue the journal
+     */
+    public void apply(Place batchId, DirectBuffer batch, int length, long logPosition) {
+        standby.onBatch(batchId, batch, 0, length, logPosition);
+    }
+
+    /** Makes all of the journal the initial state of a new cluster, whose terms and positions start at zero. */
+    public void restartHistory() {
+        progress.complete(new JournalEffectSink(files), LastCommittedJournalBatch.START);
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,380 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.store.JournalEffectSink;
+import io.epona.journal.CheckpointWriter;
+import io.epona.journal.DiscardingCheckpointWriter;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.JournalSegment.SegmentRecords;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.SegmentJournal;
+import io.epona.journal.timing.DurationHistogram;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The leader's journal. Records get their positions and are readable at once, as on a single broker, but they count as
+ * durable only when committed by a quorum, and only committed records reach this node's files. Uncommitted records are
+ * discarded when the leader is deposed.
+ */
+final class ReplicatingLeaderJournal implements Journal {
+    /** A leader that paused for less than this cannot have been replaced. */
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final SegmentJournal files;
+    private final ReplicationProgress progress;
+    private final Agreement consensus;
+    private final ClusterClock clock;
+    private final DurabilityListener listener;
+    private final Consumer<ReplicatingLeaderJournal> onClose;
+    private final long term;
+    private final ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
+    private final Queue<ProposedBatch> proposed = new ConcurrentLinkedQueue<>();
+    private long sequence;
+    private long lastCheckNs;
+    /** The batch that must be committed before deliveries may continue. */
+    private long leadershipCheckSequence;
+
+    private volatile long committedSequence;
+    private long sealedPosition;
+    private Place dropped = Place.START;
+    private int claimedType;
+    private int claimedVersion;
+    private int claimedLength;
+    private MutableDirectBuffer claimed;
+    private volatile long durablePosition;
+    private volatile long logPosition;
+    private volatile long recordedLogPosition;
+    private volatile boolean isDeposed;
+    private volatile boolean isDiskAwaited;
+    private boolean isClosed;
+
+    /** A proposed batch, its end position in this journal, and the Raft log position that it records. */
+    private record ProposedBatch(long sequence, long end, long logPosition) {}
+
+    /**
+     * Continues from a follower's state.
+     *
+     * @param onClose releases the journal before its files are closed
+     */
+    ReplicatingLeaderJournal(
+            FollowerJournal standby,
+            long term,
+            Agreement consensus,
+            ClusterClock clock,
+            DurabilityListener listener,
+            Consumer<ReplicatingLeaderJournal> onClose) {
+        this.files = standby.files();
+        this.progress = standby.progress();
+        this.consensus = consensus;
+        this.clock = clock;
+        lastCheckNs = clock.nanoTime();
+        this.listener = listener;
+        this.onClose = onClose;
+        this.term = term;
+        sealedPosition = files.appendPosition();
+        durablePosition = sealedPosition;
+        logPosition = progress.logPosition();
+        recordedLogPosition = logPosition;
+    }
+
+    @Override
+    public MutableDirectBuffer claim(int type, int version, int length) {
+        claimed = files.claim(type, version, length);
+        progress.onVersion(version);
+        claimedType = type;
+        claimedVersion = version;
+        claimedLength = length;
+        return claimed;
+    }
+
+    @Override
+    public int claimOffset() {
+        return files.claimOffset();
+    }
+
+    @Override
+    public long commit(boolean endsGroup) {
+        batch.add(claimedType, claimedVersion, endsGroup, claimed, files.claimOffset(), claimedLength);
+        return files.commit(endsGroup);
+    }
+
+    /** Proposes the appended records. The level is ignored: a cluster has only one. */
+    @Override
+    public void flush(DurabilityLevel level) {
+        if (!batch.isEmpty() && !batch.isGroupOpen()) {
+            propose();
+        }
+    }
+
+    private void propose() {
+        Place batchId = new Place(term, ++sequence);
+        ReplicationBatchEncoder.Content content =
+                batch.take(clock.time(), dropped, clusterId(), progress.head().hash());
+        ReplicationBatchHeader link = content.link();
+        progress.complete(
+                new JournalEffectSink(files),
+                new LastCommittedJournalBatch(
+                        batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash()));
+        sealedPosition = files.seal();
+        proposed.add(new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition()));
+        consensus.propose(batchId, content.bytes());
+    }
+
+    /** The first leader whose effects version allows a cluster id chooses it. */
+    private long clusterId() {
+        long known = progress.head().clusterId();
+        boolean isDue = known == 0 && progress.effectsVersion() >= ReplicationBatchHeader.SINCE_VERSION;
+        return isDue ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : known;
+    }
+
+    /**
+     * Confirms the leadership after a possible pause of the process, to prevent this stale read:
+     * <ol>
+     * <li>The process is suspended. The others elect a new leader, which delivers a message.
+     * <li>The process resumes. Its clients are still connected, and the message is still in its memory.
+     * </ol>
+     * Only the current leader can commit a batch, even an empty one.
+     */
+    @Override
+    public boolean mayDeliver() {
+        long nowNs = clock.nanoTime();
+        if (nowNs - lastCheckNs > MAX_PAUSE_NS) {
+            if (batch.isGroupOpen()) {
+                return false;
+            }
+            propose();
+            leadershipCheckSequence = sequence;
+        }
+        lastCheckNs = nowNs;
+        return committedSequence >= leadershipCheckSequence;
+    }
+
+    @Override
+    public boolean flushInline(DurabilityLevel level) {
+        flush(level);
+        return batch.isEmpty() && durablePosition == sealedPosition;
+    }
+
+    /** The next proposed batch is committed. Not called once the journal is closing. */
+    void onCommitted(Place batchId, long newLogPosition) {
+        ProposedBatch agreed = proposed.remove();
+        if (batchId.term() != term || batchId.sequence() != agreed.sequence()) {
+            throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + batchId
+                    + " proposed=" + agreed + " term=" + term);
+        }
+        logPosition = newLogPosition;
+        recordedLogPosition = agreed.logPosition();
+        files.writeTo(agreed.end(), DurabilityLevel.OS);
+        durablePosition = agreed.end();
+        committedSequence = agreed.sequence();
+        listener.onDurable(agreed.end());
+    }
+
+    /**
+     * Requests an fsync of all committed records and returns their end position. On the thread of {@link #onCommitted}.
+     */
+    long sync() {
+        long position = durablePosition;
+        files.writeTo(position, DurabilityLevel.FSYNC);
+        return position;
+    }
+
+    /** From where a restart would replay the Raft log, once all that is committed is synced. */
+    long recordedLogPosition() {
+        return recordedLogPosition;
+    }
+
+    /** Stops the broker, because another node is or will be the leader. Any thread. */
+    void depose() {
+        isDeposed = true;
+        listener.onFailed(new LeadershipLostException());
+    }
+
+    boolean isDeposed() {
+        return isDeposed;
+    }
+
+    /** Whether all proposals are committed. Any thread. */
+    boolean isSettled() {
+        return proposed.isEmpty();
+    }
+
+    @Override
+    public long appendPosition() {
+        return files.appendPosition();
+    }
+
+    @Override
+    public long durablePosition() {
+        return durablePosition;
+    }
+
+    @Override
+    public long syncedPosition() {
+        return files.syncedPosition();
+    }
+
+    @Override
+    public void requestSync() {
+        files.requestSync();
+    }
+
+    @Override
+    public DurationHistogram syncTimes() {
+        return files.syncTimes();
+    }
+
+    @Override
+    public long usableSpace() {
+        return files.usableSpace();
+    }
+
+    @Override
+    public boolean isSaturated() {
+        if (!files.isSaturated()) {
+            return false;
+        }
+        isDiskAwaited = true;
+        // The writer may have caught up before it could see the flag.
+        return files.isSaturated();
+    }
+
+    /** Wakes a broker that waits for its own disk, which may be slower than the quorum. On the journal's thread. */
+    void onWritten() {
+        if (isDiskAwaited) {
+            isDiskAwaited = false;
+            listener.onDurable(durablePosition);
+        }
+    }
+
+    @Override
+    public void read(long position, JournalRecordView view) {
+        files.read(position, view);
+    }
+
+    @Override
+    public void addReferences(long position, int count, long length) {
+        files.addReferences(position, count, length);
+    }
+
+    @Override
+    public long referenceCount(long position) {
+        return files.referenceCount(position);
+    }
+
+    @Override
+    public long liveLength() {
+        return files.liveLength();
+    }
+
+    @Override
+    public long logLength() {
+        return files.logLength();
+    }
+
+    @Override
+    public int segmentLength() {
+        return files.segmentLength();
+    }
+
+    @Override
+    public long oldestPosition() {
+        return files.oldestPosition();
+    }
+
+    @Override
+    public long oldestEndPosition() {
+        return files.oldestEndPosition();
+    }
+
+    @Override
+    public JournalSegment segment(long position) {
+        return files.segment(position);
+    }
+
+    @Override
+    public SegmentRecords records(long position) {
+        return files.records(position);
+    }
+
+    @Override
+    public boolean isOldestRetained() {
+        return files.isOldestRetained();
+    }
+
+    /** Followers drop their segments when the next batch reports this. */
+    @Override
+    public void dropBefore(long position) {
+        files.dropBefore(position);
+        Place last = progress.marks().lastBefore(position);
+        if (last.compareTo(dropped) > 0) {
+            dropped = last;
+            progress.marks().takeUpTo(last);
+        }
+    }
+
+    @Override
+    public JournalCursor cursor(long position, long limit) {
+        return files.cursor(position, limit);
+    }
+
+    @Override
+    public boolean isFull() {
+        return files.isFull() || !consensus.shortage().isEmpty();
+    }
+
+    @Override
+    public boolean hasRoomFor(long length) {
+        return files.hasRoomFor(length);
+    }
+
+    @Override
+    public String describeSpace() {
+        String shortage = consensus.shortage();
+        return shortage.isEmpty() ? files.describeSpace() : shortage;
+    }
+
+    @Override
+    public CheckpointWriter beginCheckpoint() {
+        if (isDeposed) {
+            return new DiscardingCheckpointWriter();
+        }
+        CheckpointWriter checkpoint = files.beginCheckpoint();
+        progress.complete(checkpoint);
+        return checkpoint;
+    }
+
+    @Override
+    public byte[] readUnchecked(long position, int length) {
+        return files.readUnchecked(position, length);
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return true;
+    }
+
+    @Override
+    public int maxRecordLength() {
+        return files.maxRecordLength();
+    }
+
+    /** Blocks until the committed records are written. Uncommitted proposals are discarded. */
+    @Override
+    public synchronized void close() {
+        if (!isClosed) {
+            isClosed = true;
+            flush(DurabilityLevel.OS);
+            onClose.accept(this);
+            files.abandon();
+        }
+    }
+}

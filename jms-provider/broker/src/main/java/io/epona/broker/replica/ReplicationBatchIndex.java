@@ -1,0 +1,50 @@
+package io.epona.broker.replica;
+
+import java.util.ArrayDeque;
+
+/**
+ * A sparse index from batch ids to positions in this node's journal. Positions differ between nodes and batch ids do
+ * not, so the leader names a batch when it drops the start of the log. Not thread-safe.
+ */
+final class ReplicationBatchIndex {
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private final int spacing;
+
+    private record Mark(Place batchId, long position) {}
+
+    /** @param spacing the minimum distance between two entries, in bytes */
+    ReplicationBatchIndex(int spacing) {
+        this.spacing = spacing;
+    }
+
+    /** Records the end position of the newest batch. */
+    void add(Place batchId, long position) {
+        if (batchId.equals(Place.START)) {
+            // The journal has become the initial state of a new cluster.
+            marks.clear();
+        } else if (marks.isEmpty() || position - marks.getLast().position() >= spacing) {
+            marks.addLast(new Mark(batchId, position));
+        }
+    }
+
+    /** The last indexed batch that ends before a position, or {@link Place#START}. */
+    Place lastBefore(long position) {
+        Place found = Place.START;
+        for (Mark mark : marks) {
+            if (mark.position() >= position) {
+                break;
+            }
+            found = mark.batchId();
+        }
+        return found;
+    }
+
+    /** Removes the entries up to and including a batch, and returns the end position of the last one, or -1. */
+    long takeUpTo(Place batchId) {
+        long position = -1;
+        while (!marks.isEmpty() && marks.getFirst().batchId().compareTo(batchId) <= 0) {
+            position = marks.removeFirst().position();
+        }
+        return position;
+    }
+}

@@ -1,0 +1,82 @@
+package io.epona.broker.replica;
+
+import io.epona.buffer.NioBuffer;
+import org.agrona.DirectBuffer;
+
+/** Iterates over the records of a batch that an {@link ReplicationBatchEncoder} encoded. */
+final class ReplicationBatchReader {
+    private final NioBuffer batch = new NioBuffer();
+    private int next;
+    private int current;
+
+    void wrap(DirectBuffer buffer, int offset, int length) {
+        batch.wrap(buffer, offset, length);
+        next = ReplicationBatchEncoder.HEADER_LENGTH;
+    }
+
+    /**
+     * Reads the link record and skips it; null if the batch has none.
+     *
+     * @throws NodeResyncRequiredException if the batch does not match the link's checksum
+     */
+    ReplicationBatchHeader readLink() {
+        if (!next() || type() != ReplicationBatchHeader.TYPE) {
+            next = ReplicationBatchEncoder.HEADER_LENGTH;
+            return null;
+        }
+        ReplicationBatchHeader link = ReplicationBatchHeader.read(batch, offset());
+        if (link.checksum() != ReplicationBatchHeader.checksum(batch, next)) {
+            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "batch in the Raft log fails its checksum");
+        }
+        return link;
+    }
+
+    long timeMs() {
+        return batch.getLong(ReplicationBatchEncoder.TIME_OFFSET, ReplicationBatchEncoder.ORDER);
+    }
+
+    /** The batch up to which the leader has dropped its log. */
+    Place dropped() {
+        return new Place(
+                batch.getLong(ReplicationBatchEncoder.DROPPED_TERM_OFFSET, ReplicationBatchEncoder.ORDER),
+                batch.getLong(ReplicationBatchEncoder.DROPPED_SEQUENCE_OFFSET, ReplicationBatchEncoder.ORDER));
+    }
+
+    /** Advances to the next record; returns false at the end. */
+    boolean next() {
+        if (next == batch.capacity()) {
+            return false;
+        }
+        current = next;
+        next += ReplicationBatchEncoder.PREFIX_LENGTH + length();
+        return true;
+    }
+
+    private int typeAndEnd() {
+        return batch.getShort(current + ReplicationBatchEncoder.TYPE_OFFSET, ReplicationBatchEncoder.ORDER) & 0xFFFF;
+    }
+
+    int type() {
+        return typeAndEnd() & ~ReplicationBatchEncoder.ENDS_GROUP;
+    }
+
+    boolean endsGroup() {
+        return (typeAndEnd() & ReplicationBatchEncoder.ENDS_GROUP) != 0;
+    }
+
+    int version() {
+        return batch.getShort(current + ReplicationBatchEncoder.VERSION_OFFSET, ReplicationBatchEncoder.ORDER) & 0xFFFF;
+    }
+
+    DirectBuffer buffer() {
+        return batch;
+    }
+
+    int offset() {
+        return current + ReplicationBatchEncoder.PREFIX_LENGTH;
+    }
+
+    int length() {
+        return batch.getInt(current, ReplicationBatchEncoder.ORDER);
+    }
+}

@@ -1,0 +1,75 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.inspect.RawJournalSegmentReader;
+import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalSegment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A journal file to be copied to another node.
+ *
+ * @param length the number of valid bytes; the rest has not been written yet
+ */
+public record ResyncJournalFile(Path path, long length) {
+    /** The result of {@link #journalId} if there is no journal. */
+    public static final long NO_JOURNAL = 0;
+
+    /** The result of {@link #journalId} if there are segments, but none has an intact header. */
+    public static final long UNREADABLE = -1;
+
+    /**
+     * The segment files of the log up to a position. Checkpoints are left out: they only shorten recovery.
+     *
+     * @return an empty list if there is no journal
+     */
+    public static List<ResyncJournalFile> ofJournal(Path directory, long end) throws IOException {
+        List<ResyncJournalFile> files = new ArrayList<>();
+        if (Files.isDirectory(directory) && journalId(directory) != NO_JOURNAL) {
+            for (JournalSegment segment : open(directory).segments()) {
+                long length = Math.min(segment.length(), end - segment.basePosition());
+                if (length > 0) {
+                    files.add(new ResyncJournalFile(directory.resolve(segment.file()), length));
+                }
+            }
+        }
+        return files;
+    }
+
+    private static ReadOnlyJournalInspector open(Path directory) throws IOException {
+        try {
+            return ReadOnlyJournalInspector.open(directory);
+        } catch (JournalOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Whether a data directory belongs to a node of a cluster, so that nothing else may write to its journal. */
+    public static boolean isOfClusterNode(Path data) {
+        return Files.exists(data.resolve("cluster/node")) || Files.exists(data.resolve("cluster/agreement"));
+    }
+
+    /** The id that a journal shares only with its copies, or {@link #NO_JOURNAL}. */
+    public static long journalId(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return NO_JOURNAL;
+        }
+        long found = NO_JOURNAL;
+        try (var list = Files.newDirectoryStream(directory, "*.epj")) {
+            for (Path file : list) {
+                try (RawJournalSegmentReader segment = RawJournalSegmentReader.open(file, 0)) {
+                    // A crash may leave the newest file without a header.
+                    if (segment.isHeaderIntact()) {
+                        return segment.journalId();
+                    }
+                    found = UNREADABLE;
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,61 @@
+package io.epona.broker.replica;
+
+import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalRecordView;
+import io.epona.shaded.org.agrona.collections.IntHashSet;
+import java.util.zip.CRC32C;
+import org.agrona.DirectBuffer;
+
+/**
+ * The records behind the last complete batch of a journal that was just opened. After a crash they are the start of the next
+ * batch, which the Raft log delivers again. Any others were written outside the cluster.
+ */
+final class UncommittedJournalTail {
+    /** No batch has so many records, and their checksums still fit the heap. */
+    private static final int MAX_RECORDS = 4_000_000;
+
+    private final IntHashSet checksums = new IntHashSet();
+    private final CRC32C crc = new CRC32C();
+
+    /** @param start of the first such record, or -1 */
+    UncommittedJournalTail(Journal files, long start) {
+        if (start < 0) {
+            return;
+        }
+        JournalRecordView view = new JournalRecordView();
+        JournalCursor cursor = files.cursor(start, files.appendPosition());
+        while (checksums.size() < MAX_RECORDS && cursor.next(view)) {
+            if (view.type() != ExpectedJournalStart.TYPE) {
+                checksums.add(checksum(view.buffer(), view.offset(), view.length()));
+            }
+        }
+    }
+
+    private int checksum(DirectBuffer buffer, int offset, int length) {
+        crc.reset();
+        ReplicationBatchHeader.update(crc, buffer, offset, length);
+        return (int) crc.getValue();
+    }
+
+    boolean isEmpty() {
+        return checksums.isEmpty();
+    }
+
+    /** Removes the records that the next batch has. Reads that batch to its end. */
+    void match(ReplicationBatchReader batch) {
+        while (batch.next()) {
+            checksums.remove(checksum(batch.buffer(), batch.offset(), batch.length()));
+        }
+    }
+
+    /** @throws NodeResyncRequiredException if records are left that no batch accounts for */
+    void requireEmpty() {
+        if (!isEmpty()) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "journal has records that the cluster has not committed: records=" + checksums.size());
+        }
+    }
+}

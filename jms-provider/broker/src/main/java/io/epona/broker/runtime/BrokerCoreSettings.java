@@ -1,0 +1,101 @@
+package io.epona.broker.runtime;
+
+import io.epona.broker.settings.Budgets;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.Users;
+import io.epona.protocol.Durability;
+import io.epona.protocol.UriOption;
+
+/**
+ * The settings of the broker core.
+ *
+ * @param limits the limits on storage and clients
+ * @param resumeGraceMs how long the unacknowledged messages of a lost connection stay reserved for it
+ * @param isDurable whether there is a journal on disk
+ * @param durability the default durability level that confirmations wait for
+ * @param destinations the behavior of queues and topics
+ * @param users the users who may connect
+ * @param transactions the timeout and retention of XA branches
+ * @param maxHeartbeatMs the upper bound of the heartbeat interval
+ * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
+ */
+public record BrokerCoreSettings(
+        Limits limits,
+        int resumeGraceMs,
+        boolean isDurable,
+        Durability durability,
+        DestinationSettings destinations,
+        Users users,
+        XaSettings transactions,
+        int maxHeartbeatMs,
+        long heapBudget) {
+
+    /** The maximum heartbeat interval, whatever a client requests. */
+    public static final int MAX_HEARTBEAT_MS = 600_000;
+
+    /**
+     * The maximum heartbeat interval in a cluster. A machine can die silently, and its clients must fail over before
+     * their unacknowledged messages go to other consumers.
+     */
+    public static final int CLUSTER_HEARTBEAT_MS = 1_000;
+
+    /** The maximum number of sockets that have not completed the handshake. Beyond it the oldest is closed. */
+    public static final int MAX_HALF_OPEN = 1024;
+
+    /** The maximum number of sessions, and of consumers, per connection. */
+    public static final int MAX_PER_CONNECTION = 10_000;
+
+    /** The default of {@code resumeGraceMs}. */
+    public static final int DEFAULT_GRACE_MS = 5_000;
+
+    /** Creates settings for a single broker without a heap budget. */
+    public BrokerCoreSettings(
+            Limits limits,
+            int resumeGraceMs,
+            boolean isDurable,
+            Durability durability,
+            DestinationSettings destinations,
+            Users users,
+            XaSettings transactions) {
+        this(
+                limits,
+                resumeGraceMs,
+                isDurable,
+                durability,
+                destinations,
+                users,
+                transactions,
+                MAX_HEARTBEAT_MS,
+                Budgets.UNLIMITED.heap());
+    }
+
+    /** Returns a copy with another heap budget. */
+    public BrokerCoreSettings withHeapBudget(long bytes) {
+        return new BrokerCoreSettings(
+                limits, resumeGraceMs, isDurable, durability, destinations, users, transactions, maxHeartbeatMs, bytes);
+    }
+
+    /**
+     * The timeout and retention of XA branches.
+     *
+     * @param timeoutMs the default time that a branch may take until it is prepared
+     * @param outcomeRetentionMs how long the outcome of a completed branch is retained
+     */
+    public record XaSettings(long timeoutMs, long outcomeRetentionMs) {
+        /** A timeout of five minutes and a retention of one hour. */
+        public static final XaSettings DEFAULT = new XaSettings(5 * 60_000, 60 * 60_000);
+
+        /** The clients' default resume timeout, with a margin. */
+        private static final long MIN_PRODUCER_RETENTION_MS = 2L * UriOption.RESUME_TIMEOUT_MS.defaultValue();
+
+        /**
+         * Returns how long the producer sequences of a lost client are retained. They include the outcomes of local
+         * commits, so this is the outcome retention, but at least the time that the client may take to resume and
+         * resend its unconfirmed messages.
+         */
+        public long producerRetentionMs() {
+            return Math.max(MIN_PRODUCER_RETENTION_MS, outcomeRetentionMs);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.epona.broker.session;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.HeapBudget.Use;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.User;
+import io.epona.protocol.ErrorCode;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** The totals and the heap admission shared by all connections. Event loop only. */
+final class AllConnectionsTotals {
+    /**
+     * How long the slowest consumer is cached: finding it scans all connections, and many rejections may need it at
+     * once.
+     */
+    private static final long KNOWN_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Function<MessageQueue, String> finder;
+    private final HeapBudget heap;
+    private int sessions;
+    private int consumers;
+    private long failedRequests;
+    private MessageQueue known;
+    private String slowest = "";
+    private long knownNs;
+
+    /** @param finder describes the slowest consumer of a queue */
+    AllConnectionsTotals(Function<MessageQueue, String> finder, HeapBudget heap) {
+        this.finder = finder;
+        this.heap = heap;
+    }
+
+    /** Whether the client may use the last reserves of the budgets. The HTTP port connects from within the process. */
+    static boolean isAdministrator(User user, ClientSocket peer) {
+        return user != null && user.has(User.ADMIN) || peer.remoteAddress().startsWith("vm://");
+    }
+
+    private static Use use(User user, ClientSocket peer) {
+        return isAdministrator(user, peer) ? Use.ADMINISTRATOR : Use.CLIENT;
+    }
+
+    /** Rejects a new connection that exceeds the heap budget and its reserve. */
+    void admitConnection(User user, ClientSocket peer) throws RequestRejectedException {
+        if (!heap.tryCharge(use(user, peer), ObjectSizeEstimates.CONNECTION)) {
+            throw heap.reject(ErrorCode.TOO_MANY_CONNECTIONS, ObjectSizeEstimates.CONNECTION);
+        }
+    }
+
+    /** Rejects a connection-scoped object that exceeds the heap budget and its reserve. */
+    void admit(User user, ClientSocket peer, long bytes) throws RequestRejectedException {
+        heap.charge(use(user, peer), bytes);
+    }
+
+    void addSessions(int count) {
+        sessions += count;
+    }
+
+    void addConsumers(int count) {
+        consumers += count;
+    }
+
+    void onRequestFailed() {
+        failedRequests++;
+    }
+
+    long failedRequests() {
+        return failedRequests;
+    }
+
+    int sessions() {
+        return sessions;
+    }
+
+    int consumers() {
+        return consumers;
+    }
+
+    /**
+     * Describes, for error messages, the queue's consumer that has gone longest without acknowledging; empty for a null
+     * queue.
+     */
+    String slowestAt(MessageQueue queue) {
+        if (queue == null) {
+            return "";
+        }
+        long nowNs = System.nanoTime();
+        if (known != queue || nowNs - knownNs > KNOWN_NS) {
+            slowest = " slowestConsumer=" + finder.apply(queue);
+            known = queue;
+            knownNs = nowNs;
+        }
+        return slowest;
+    }
+}

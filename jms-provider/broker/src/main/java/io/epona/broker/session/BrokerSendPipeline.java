@@ -1,0 +1,230 @@
+package io.epona.broker.session;
+
+import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.WriteDurabilityScope;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.protocol.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
+ *
+ * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
+ * commits of the session wait in {@link BlockedSendQueue}.
+ */
+public final class BrokerSendPipeline {
+    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerSendPipeline.class);
+
+    private final int sessionNumber;
+    private final long producerId;
+    private final SendingConnectionIdentity sender;
+    private final ConnectionAuthorizer permissions;
+    private final TransactionSendBuffer transaction;
+    private final ProducerCredit credit;
+    private final BlockedSendQueue blocked;
+    private final SendCapacityCheck admission;
+    private final SessionConfirmationSender confirmer;
+    private final SentMessageRouter publisher;
+    private final JournalEffectWriter effects;
+    private final InMemoryMessageStore memory;
+    private final ProducerThrottle throttle;
+    private final DeliveryStatistics traffic;
+
+    /** The destination of the previous send, already authorized; null if there is none. */
+    private SendDestination lastTarget;
+
+    BrokerSendPipeline(
+            BrokerSessionDependencies service,
+            SessionProducerState producer,
+            ConnectionAuthorizer permissions,
+            SendCapacityCheck admission) {
+        this.sessionNumber = producer.sessionNumber();
+        this.producerId = producer.id();
+        this.sender = producer.sender();
+        this.permissions = permissions;
+        this.transaction = producer.transaction();
+        this.credit = producer.credit();
+        this.blocked = producer.blocked();
+        this.admission = admission;
+        this.confirmer = producer.confirmer();
+        this.publisher = service.state().publisher();
+        this.effects = service.state().effects();
+        this.memory = service.space().stores().memory();
+        this.throttle = service.throttle();
+        this.traffic = service.deliveries().statistics();
+    }
+
+    /**
+     * Processes a message now, or queues it behind a blocked one.
+     *
+     * @param sequence the producer's sequence; 0 if the client expects no confirmation
+     */
+    public void send(long sequence, boolean isTransacted, StoredMessage message) {
+        if (!message.isIntact()) {
+            rejectCorrupt(sequence, isTransacted, message);
+            return;
+        }
+        credit.use(message.length());
+        if (!blocked.isEmpty() && !admission.tryChargeBlockedSend()) {
+            blocked.rejectAllBlocked();
+        }
+        DestinationSendGate obstacle = blocked.isEmpty() ? trySend(sequence, isTransacted, message) : null;
+        if (obstacle != null || !blocked.isEmpty()) {
+            publisher.requireWellFormed(message);
+            blocked.add(BlockedSend.of(this, memory, sequence, isTransacted, message), obstacle);
+        }
+    }
+
+    /** @return the intake that the send must wait for, or null if the send was accepted or rejected */
+    DestinationSendGate trySend(long sequence, boolean isTransacted, StoredMessage message) {
+        if (isTransacted) {
+            sendTransacted(message);
+        } else if (sequence == 0) {
+            sendUnconfirmed(message);
+        } else {
+            return sendConfirmed(sequence, message);
+        }
+        return null;
+    }
+
+    private DestinationSendGate sendConfirmed(long sequence, StoredMessage message) {
+        // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
+        if (confirmer.isDuplicate(sequence)) {
+            confirmer.repeatOutcome(sequence, message.length());
+            return null;
+        }
+        if (throttle.isDiskFull()) {
+            confirmer.rejectUnjournaled(sequence, ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            credit.replenish(message.length());
+            return null;
+        }
+        try {
+            // 1. Authorize.
+            SendDestination target = authorize(message);
+
+            // 2. Admit: check the disk and the heap, then the destination's own limits.
+            admission.admitConfirmed(message, target);
+            DestinationSendGate intake = target.sendGate();
+            if (intake != null && !intake.isOpen()) {
+                if (intake.isRejecting() || memory.isExhausted()) {
+                    throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(intake));
+                }
+                return intake;
+            }
+
+            // 3. Append.
+            confirmer.recordDeferredRejections();
+            try (WriteDurabilityScope terms = effects.require(publisher.levelOf(message))) {
+                long before = effects.lastPosition();
+                boolean isStored =
+                        publisher.publish(target, message, sender, new ProducerSequence(producerId, sequence), true);
+                confirmer.advance(sequence, before);
+
+                // 4. Confirm, once the append is as durable as the message requires.
+                confirmer.confirm(terms.confirmablePosition(), sequence, message.length());
+                if (!isStored) {
+                    requireConfirmationsNearLimit();
+                }
+            }
+        } catch (RequestRejectedException e) {
+            confirmer.reject(sequence, e.code(), e.getMessage());
+            credit.replenish(message.length());
+        }
+        return null;
+    }
+
+    /** The client does not wait for this send, so a rejection can only be logged. */
+    private void sendUnconfirmed(StoredMessage message) {
+        try {
+            if (throttle.isDiskFull() && memory.isFull()) {
+                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            SendDestination target = authorize(message);
+            admission.admitUnconfirmed(message, target);
+            publisher.publish(target, message, sender, null, true);
+        } catch (RequestRejectedException e) {
+            publisher.logRejection(sender.name(), e);
+        }
+        requireConfirmationsNearLimit();
+        credit.replenish(message.length(), lastTarget);
+    }
+
+    /** The commit publishes and confirms the message. A rejection marks the transaction rollback-only. */
+    private void sendTransacted(StoredMessage message) {
+        try {
+            if (throttle.isDiskFull()) {
+                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            SendDestination target = authorize(message);
+            admission.admitTransacted(message, target);
+            transaction.add(target, message);
+        } catch (RequestRejectedException e) {
+            transaction.addRejected(e.code(), e.getMessage());
+        }
+        credit.replenish(message.length());
+    }
+
+    /** Resolves the message's destination and checks that the client has permission to send to it. */
+    private SendDestination authorize(StoredMessage message) throws RequestRejectedException {
+        lastTarget = publisher.route(message, lastTarget, permissions);
+        return lastTarget;
+    }
+
+    /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */
+    void onPermissionsChanged() {
+        lastTarget = null;
+        transaction.targets().forEach(target -> {
+            try {
+                permissions.checkSend(target.nameText(), target.isQueue());
+            } catch (RequestRejectedException e) {
+                transaction.addRejected(e.code(), e.getMessage());
+            }
+        });
+    }
+
+    /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */
+    void requireConfirmationsNearLimit() {
+        if (admission.isNearLimit(lastTarget)) {
+            confirmer.requireConfirmations();
+        }
+    }
+
+    /** Rejects a send that has waited too long for a full or paused destination. */
+    void onTimeout(long sequence, int length, DestinationSendGate obstacle, long waitedMs) {
+        confirmer.rejectTimedOut(sequence, length, obstacle, waitedMs);
+    }
+
+    /**
+     * Handles a checksum failure by closing the socket, so that the client resumes and resends in order from this
+     * message. The client keeps no copy of an unconfirmed send: such a message is dropped and the socket stays open, so
+     * that the following ones are not lost with it.
+     */
+    private void rejectCorrupt(long sequence, boolean isTransacted, StoredMessage message) {
+        traffic.onDamagedInTransit();
+        if (sequence != 0 || isTransacted) {
+            // The client counts attempts by this text, so it must not vary with the damage.
+            throw new ProtocolViolationException(
+                    ErrorCode.DAMAGED_IN_TRANSIT,
+                    "sent message failed its checksum: session=" + sessionNumber + " sequence=" + sequence
+                            + " checksum=" + Integer.toHexString(message.checksum()));
+        }
+        credit.use(message.length());
+        credit.replenish(message.length());
+        LOGGER.warn(
+                "non-persistent message failed its checksum and was dropped: client={} length={}",
+                sender.name(),
+                message.length());
+    }
+}

@@ -1,0 +1,34 @@
+package io.epona.broker.session;
+
+import io.epona.broker.runtime.ClientSocket;
+import java.util.function.Consumer;
+
+/** The socket that currently carries a connection. It is replaced by each resume. Event loop only. */
+final class CurrentConnectionSocket {
+    private ClientSocket peer;
+
+    void attach(ClientSocket newPeer) {
+        peer = newPeer;
+    }
+
+    void detach() {
+        peer = null;
+    }
+
+    /** Returns null while detached. */
+    ClientSocket peer() {
+        return peer;
+    }
+
+    /** Returns when data was last read from the client, by {@link System#nanoTime}; 0 while detached. */
+    long lastReadNs() {
+        return peer == null ? 0 : peer.lastReadNs();
+    }
+
+    /** Writes to the socket; does nothing while detached. */
+    void write(Consumer<ClientSocket> writer) {
+        if (peer != null) {
+            writer.accept(peer);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.epona.broker.session;
+
+import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+
+/**
+ * Moves deliveries from a consumer to another session of the same connection, which then settles them. This is how a
+ * JMS {@code ConnectionConsumer} loads messages into server sessions.
+ */
+public final class ServerSessionTransferHandler {
+    private final ResponseSender answers;
+
+    public ServerSessionTransferHandler(ResponseSender answers) {
+        this.answers = answers;
+    }
+
+    /** Moves the deliveries from the source consumer to the consumer with the given number in the given session. */
+    public void load(
+            BrokerConnection connection,
+            long request,
+            int session,
+            int number,
+            int sourceNumber,
+            LongArrayList deliveryIds) {
+        BrokerConsumer source = connection.consumers().find(sourceNumber);
+        BrokerConsumer loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);
+        if (loaded == null) {
+            String what = "cannot load deliveries, session or consumer is not available: session=" + session
+                    + " consumer=" + number;
+            answers.reject(connection, request, ErrorCode.CLOSED, what);
+            return;
+        }
+        // A client that missed the response resends the request, and already knows that it lost the deliveries moved
+        // the first time.
+        loaded.requeue(Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+        loaded.reopen(1);
+        for (int i = 0; i < deliveryIds.size(); i++) {
+            loaded.load(source, deliveryIds.getLong(i), i + 1L);
+        }
+        connection.consumers().removeIfSettled(loaded);
+        answers.done(connection, request);
+    }
+}

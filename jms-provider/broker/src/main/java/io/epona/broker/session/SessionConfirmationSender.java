@@ -1,0 +1,173 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.protocol.ErrorCode;
+import java.util.function.Consumer;
+
+/**
+ * Reports the outcome of one session's sends, commits and acknowledgements to its client, and records it against the
+ * producer's sequence so that a resend gets the same outcome. Confirmations are cumulative: one frame covers all that
+ * became durable together. Event loop only.
+ */
+final class SessionConfirmationSender implements ResponsesAwaitingDurability.Listener {
+    private final CurrentConnectionSocket socket;
+    private final AllConnectionsTotals population;
+    private final int number;
+    private final long producerId;
+    private final ProducerCredit credit;
+    private final JournalEffectWriter effects;
+    private final DuplicateSendDetector producers;
+    private final ResponsesAwaitingDurability confirmations;
+    private final BrokerFrameEncoder frames;
+
+    private long confirmedSequence;
+    private int unconfirmedCount;
+    private long acknowledgedSequence;
+    private boolean isConfirmDue;
+    private boolean isAcknowledgeDue;
+
+    SessionConfirmationSender(
+            BrokerSessionDependencies service,
+            CurrentConnectionSocket socket,
+            AllConnectionsTotals population,
+            int number,
+            long producerId,
+            ProducerCredit credit) {
+        this.socket = socket;
+        this.population = population;
+        this.number = number;
+        this.producerId = producerId;
+        this.credit = credit;
+        this.effects = service.state().effects();
+        this.producers = service.state().producers();
+        this.confirmations = service.confirmations();
+        this.frames = service.frames();
+    }
+
+    /** Whether the sequence already has an outcome, which means that the client has resent it. */
+    boolean isDuplicate(long sequence) {
+        return sequence <= producers.lastSequence(producerId);
+    }
+
+    /** Journals the rejections that were deferred. Must precede the producer's next effect. */
+    void recordDeferredRejections() {
+        producers.recordPendingRejections(producerId, effects);
+    }
+
+    /** Confirms the acknowledgements up to a sequence once the journal is durable up to the position. */
+    void confirmAcknowledgement(long position, long sequence) {
+        confirmations.addAcknowledge(position, this, sequence);
+    }
+
+    /**
+     * @param position the confirmation is sent once the journal is durable beyond it; 0 if there is nothing to wait for
+     */
+    void confirm(long position, long sequence, int creditBytes) {
+        unconfirmedCount++;
+        confirmations.addSend(position, this, sequence, creditBytes, socket.lastReadNs());
+    }
+
+    @Override
+    public boolean isNextToConfirm() {
+        return unconfirmedCount == 1;
+    }
+
+    /**
+     * Rejects a sequence immediately, without a journal record: a full journal has no room for many of them. The record
+     * is written before the producer's next effect.
+     */
+    void rejectUnjournaled(long sequence, ErrorCode code, String text) {
+        producers.rejectUnrecorded(producerId, sequence, code);
+        socket.write(peer -> frames.sendRejected(peer, number, sequence, code, text));
+    }
+
+    /**
+     * Marks a sequence as processed.
+     *
+     * @param before the journal position before the sequence's effects, if it had any
+     */
+    void advance(long sequence, long before) {
+        if (effects.lastPosition() == before) {
+            producers.advance(producerId, sequence);
+        } else {
+            producers.advance(producerId, sequence, effects.lastPosition());
+        }
+    }
+
+    void repeatOutcome(long sequence, int creditBytes) {
+        ErrorCode rejection = producers.rejection(producerId, sequence);
+        if (rejection == null) {
+            confirm(effects.confirmablePosition(), sequence, creditBytes);
+        } else {
+            afterDurable(
+                    peer -> frames.sendRejected(peer, number, sequence, rejection, "duplicate of a rejected request"));
+            credit.replenish(creditBytes);
+        }
+    }
+
+    /** Journals the rejection of a sequence, and reports it once it is durable. */
+    void reject(long sequence, ErrorCode code, String text) {
+        recordDeferredRejections();
+        effects.sequenceRejected(producerId, sequence, code);
+        producers.reject(producerId, sequence, code, effects.lastPosition());
+        afterDurable(peer -> frames.sendRejected(peer, number, sequence, code, text));
+    }
+
+    void afterDurable(Consumer<ClientSocket> answer) {
+        confirmations.addTask(effects.lastPosition(), () -> socket.write(answer));
+    }
+
+    @Override
+    public boolean hasNothingToFlush() {
+        return !isConfirmDue && !isAcknowledgeDue;
+    }
+
+    @Override
+    public void noteConfirmed(long sequence, int creditBytes) {
+        unconfirmedCount--;
+        confirmedSequence = sequence;
+        isConfirmDue = true;
+        credit.replenish(creditBytes);
+    }
+
+    @Override
+    public void noteAcknowledged(long sequence) {
+        acknowledgedSequence = sequence;
+        isAcknowledgeDue = true;
+    }
+
+    @Override
+    public void flush() {
+        ClientSocket peer = socket.peer();
+        if (peer != null) {
+            if (isConfirmDue) {
+                frames.sendConfirmed(peer, number, confirmedSequence);
+            }
+            if (isAcknowledgeDue) {
+                frames.acknowledgeConfirmed(peer, number, acknowledgedSequence);
+            }
+        }
+        isConfirmDue = false;
+        isAcknowledgeDue = false;
+    }
+
+    /** Makes the client wait for the outcome of its next send. On the wire this is a rejection of sequence 0. */
+    void requireConfirmations() {
+        socket.write(peer -> frames.sendRejected(peer, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
+    }
+
+    /** Rejects a send or commit that has waited too long for a full or paused destination. */
+    void rejectTimedOut(long sequence, int creditBytes, DestinationSendGate obstacle, long waitedMs) {
+        rejectUnjournaled(sequence, ErrorCode.SEND_TIMED_OUT, describe(obstacle) + " waitedMs=" + waitedMs);
+        credit.replenish(creditBytes);
+    }
+
+    /** Returns the error text for a destination that accepts no messages, naming its slowest consumer. */
+    String describe(DestinationSendGate obstacle) {
+        return obstacle.describe() + population.slowestAt(obstacle.fullQueue());
+    }
+}

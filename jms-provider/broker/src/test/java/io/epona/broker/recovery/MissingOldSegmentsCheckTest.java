@@ -1,0 +1,65 @@
+package io.epona.broker.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.SimulatedJournal;
+import io.epona.protocol.Durability;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Which log start positions the records justify, in each effects version. */
+class MissingOldSegmentsCheckTest {
+    private static final int BASE = 65_536;
+
+    private final SimulatedJournal journal = new SimulatedJournal(new Random(1), () -> 1);
+
+    private void check(MessageQueue... nameless) throws JournalCorruptException {
+        ExpectedJournalStart start = new ExpectedJournalStart();
+        journal.recover(start::onRecord);
+        new MissingOldSegmentsCheck(new JournalSegment("oldest", BASE, BASE, 0))
+                .requireStart(start.position(), List.of(nameless));
+    }
+
+    private void dropBefore(int version, long position) {
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
+        effects.open(journal);
+        effects.format().activate(version, effects);
+        effects.numbersGiven(1, 1);
+        ExpectedJournalStart.write(journal, version, position);
+    }
+
+    @Test
+    void shouldRejectALateStartWithoutAnyDrop() {
+        assertThrows(JournalCorruptException.class, this::check);
+    }
+
+    @Test
+    void shouldAcceptAStartUpToTheLastDrop() {
+        dropBefore(EffectsSchemaVersions.SUPPORTED, BASE - 1);
+        assertThrows(JournalCorruptException.class, this::check);
+        dropBefore(EffectsSchemaVersions.SUPPORTED, BASE);
+        assertDoesNotThrow(() -> check());
+        // A crash occurred before the file was deleted.
+        dropBefore(EffectsSchemaVersions.SUPPORTED, 2 * BASE);
+        assertDoesNotThrow(() -> check());
+    }
+
+    @Test
+    void shouldAcceptAnyStartAfterADropOfTheBaselineVersionUnlessAQueueIsUnknown() {
+        dropBefore(EffectsSchemaVersions.BASELINE, 1);
+        MessageQueue nameless = new MessageQueue(1, "number 1", true, queue -> {});
+        assertDoesNotThrow(() -> check(nameless));
+
+        nameless.add(1, BASE + 72, 1, 0, 0, 0, QueueEntryAttributes.of(1, false, 0));
+        assertThrows(JournalCorruptException.class, () -> check(nameless));
+    }
+}

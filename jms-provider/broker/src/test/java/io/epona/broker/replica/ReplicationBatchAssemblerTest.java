@@ -1,0 +1,80 @@
+package io.epona.broker.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.buffer.NioBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReplicationBatchAssemblerTest {
+    private final List<String> batches = new ArrayList<>();
+    private ReplicationBatchAssembler order = new ReplicationBatchAssembler();
+
+    private void accept(long term, long sequence, int part, boolean isLast, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(bytes);
+        if (order.accept(new Place(term, sequence), part, isLast, buffer, 0, bytes.length)) {
+            byte[] batch = new byte[order.batchLength()];
+            order.batch().getBytes(0, batch);
+            batches.add(new String(batch, StandardCharsets.US_ASCII));
+        }
+    }
+
+    @Test
+    void shouldSkipDuplicates() {
+        order.onTerm(1);
+        accept(1, 1, 0, true, "a");
+        accept(1, 1, 0, true, "a");
+        accept(1, 2, 0, false, "b");
+        accept(1, 1, 0, true, "a");
+        accept(1, 2, 0, false, "b");
+        accept(1, 2, 1, true, "c");
+        accept(1, 2, 1, true, "c");
+        accept(1, 3, 0, true, "d");
+
+        assertEquals(List.of("a", "bc", "d"), batches);
+    }
+
+    @Test
+    void shouldAcceptNothingAfterAGapUntilItIsFilled() {
+        order.onTerm(1);
+        accept(1, 2, 0, true, "b");
+        accept(1, 1, 1, true, "a");
+        accept(1, 1, 0, true, "a");
+        accept(1, 2, 0, true, "b");
+
+        assertEquals(List.of("a", "b"), batches);
+    }
+
+    @Test
+    void shouldAcceptNothingFromALeaderOfAnOldTerm() {
+        order.onTerm(1);
+        accept(1, 1, 0, true, "a");
+        accept(1, 2, 0, false, "half of it");
+        order.onTerm(2);
+        accept(1, 2, 1, true, "the rest");
+        accept(1, 2, 0, true, "late");
+        accept(2, 1, 0, true, "b");
+        accept(1, 3, 0, true, "later");
+        accept(2, 2, 0, true, "c");
+
+        assertEquals(List.of("a", "b", "c"), batches);
+    }
+
+    @Test
+    void shouldResumeFromAPositionSavedWithinABatch() {
+        order.onTerm(3);
+        accept(3, 1, 0, true, "a");
+        accept(3, 2, 0, false, "b");
+        byte[] saved = order.save();
+        order = new ReplicationBatchAssembler();
+        order.restore(saved);
+        accept(3, 2, 1, true, "c");
+        accept(3, 3, 0, true, "d");
+
+        assertEquals(List.of("a", "bc", "d"), batches);
+    }
+}

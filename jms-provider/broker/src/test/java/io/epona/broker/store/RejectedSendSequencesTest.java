@@ -1,0 +1,41 @@
+package io.epona.broker.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.epona.protocol.ErrorCode;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RejectedSendSequencesTest {
+    private static final ErrorCode FULL = ErrorCode.RESOURCES_EXHAUSTED;
+    private static final ErrorCode LATE = ErrorCode.SEND_TIMED_OUT;
+
+    private final RejectedSendSequences rejections = new RejectedSendSequences();
+
+    @Test
+    void shouldKeepTheLatestOfARetryingProducerInOneRange() {
+        for (long sequence = 1; sequence <= RejectedSendSequences.LIMIT + 1; sequence++) {
+            rejections.add(sequence, FULL);
+        }
+
+        assertEquals(1, rejections.rangeCount());
+        assertEquals(RejectedSendSequences.LIMIT, rejections.all().size());
+        assertNull(rejections.get(1));
+        assertEquals(FULL, rejections.get(2));
+    }
+
+    @Test
+    void shouldKeepGapsAndCodesApartInAnyOrder() {
+        rejections.add(5, FULL);
+        rejections.add(1, FULL);
+        rejections.add(2, FULL);
+        rejections.add(3, LATE);
+        rejections.add(1, FULL);
+
+        assertEquals(Map.of(1L, FULL, 2L, FULL, 3L, LATE, 5L, FULL), rejections.all());
+        assertEquals(Map.of(2L, FULL, 3L, LATE, 5L, FULL), rejections.from(2));
+        assertEquals(Map.of(5L, FULL), rejections.from(4));
+        assertNull(rejections.get(4));
+    }
+}

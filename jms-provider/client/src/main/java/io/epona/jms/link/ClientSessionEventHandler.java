@@ -1,0 +1,145 @@
+package io.epona.jms.link;
+
+import io.epona.jms.receive.SessionRequestEncoder;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.wire.SessionOpenedDecoder;
+
+/** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
+final class ClientSessionEventHandler {
+    /** One part in this many of the request timeout is reserved for the response. */
+    private static final int ANSWER_PART = 8;
+
+    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
+    private final int openRequest;
+    private final OutgoingFrame openFrame;
+    private final SendFlowControlWindow sends;
+    private final RequestsAwaitingResponse requests;
+    private final ClientSessionOpener opening;
+
+    ClientSessionEventHandler(
+            ClientSessionContext context,
+            int openRequest,
+            long producerId,
+            SendFlowControlWindow sends,
+            RequestsAwaitingResponse requests,
+            ClientSessionOpener opening) {
+        this.context = context;
+        this.monitor = context.monitor();
+        this.openRequest = openRequest;
+        this.openFrame = SessionRequestEncoder.openSession(
+                openRequest, context.number(), producerId, brokerSendTimeoutMs(context.uri()));
+        this.sends = sends;
+        this.requests = requests;
+        this.opening = opening;
+    }
+
+    /** How long the broker may hold a send under backpressure: it must respond before the client times out. */
+    private static int brokerSendTimeoutMs(EponaUri uri) {
+        int sendMs = uri.option(UriOption.SEND_TIMEOUT_MS);
+        int requestMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
+        int answeredMs = Math.max(1, requestMs - requestMs / ANSWER_PART);
+        if (requestMs == 0) {
+            return sendMs;
+        }
+        return sendMs == 0 ? answeredMs : Math.min(sendMs, answeredMs);
+    }
+
+    /** Opens the session on a new link. */
+    void onLink(boolean isSameRun) {
+        locked(() -> opening.reopen(openFrame, isSameRun));
+    }
+
+    void onLinkLost() {
+        locked(opening::onLost);
+    }
+
+    /** The connection has failed permanently or is closed. */
+    void onFailure(ClientErrorCodeAndText failure) {
+        locked(() -> monitor.fail(failure));
+    }
+
+    /**
+     * Whether the session has resent everything that was pending on the lost link, so that the resume need not wait for
+     * it.
+     */
+    boolean isResumed() {
+        monitor.lock();
+        try {
+            return context.phase().isLinked() || monitor.hasFailed();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    void onOpened(SessionOpenedDecoder opened) {
+        locked(() -> {
+            long lastSequence = opened.lastSequence();
+            sends.setCredit(opened.creditBytes());
+            for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
+                ErrorCode code = ErrorCode.of(rejected.code());
+                String text =
+                        "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
+                sends.log().reject(rejected.sequence(), new ClientErrorCodeAndText(code, text));
+            }
+            sends.log().confirmTo(lastSequence);
+            requests.complete(openRequest, null);
+            opening.onSessionAnswered();
+            signal();
+        });
+    }
+
+    void onResponse(int request, ClientErrorCodeAndText refusal) {
+        locked(() -> {
+            requests.complete(request, refusal);
+            if (request == openRequest && refusal != null) {
+                monitor.fail(refusal);
+            }
+        });
+    }
+
+    void onSendConfirmed(long sequence) {
+        locked(() -> {
+            sends.log().confirmTo(sequence);
+            signal();
+        });
+    }
+
+    void onSendRejected(long sequence, ClientErrorCodeAndText reason) {
+        locked(() -> {
+            sends.reject(sequence, reason);
+            signal();
+        });
+    }
+
+    void onCredit(long bytes) {
+        locked(() -> {
+            sends.addCredit(bytes);
+            opening.replay();
+            signal();
+        });
+    }
+
+    /** An outcome may be awaited by a blocked call or, for completion listeners, by the session's listener thread. */
+    private void signal() {
+        monitor.signalResponse();
+        monitor.signalArrival();
+    }
+
+    private void locked(Runnable action) {
+        monitor.lock();
+        try {
+            action.run();
+        } finally {
+            monitor.unlock();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.epona.jms.link;
+
+import io.epona.jms.receive.AcknowledgementBatcher;
+import io.epona.jms.receive.ConsumerOpener;
+import io.epona.jms.receive.DeliveryLostInOutage;
+import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.SessionOpeningPhase.Phase;
+import io.epona.jms.xa.UnpreparedXaWork;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Opens or reopens a session on a link: reports its unacknowledged deliveries, learns which sends the broker has, and
+ * resends the rest. Guarded by the session lock.
+ */
+final class ClientSessionOpener {
+    private final ClientSessionContext context;
+    private final SendFlowControlWindow sends;
+    private final ConsumerOpener consumers;
+    private final AcknowledgementBatcher acknowledgements;
+    private final RequestsAwaitingResponse requests;
+    private final LocalTransactionState transaction;
+    private final UnpreparedXaWork branches;
+    private boolean isSessionAnswered;
+
+    ClientSessionOpener(
+            ClientSessionContext context,
+            SendFlowControlWindow sends,
+            ConsumerOpener consumers,
+            AcknowledgementBatcher acknowledgements,
+            RequestsAwaitingResponse requests,
+            LocalTransactionState transaction,
+            UnpreparedXaWork branches) {
+        this.context = context;
+        this.sends = sends;
+        this.consumers = consumers;
+        this.acknowledgements = acknowledgements;
+        this.requests = requests;
+        this.transaction = transaction;
+        this.branches = branches;
+        consumers.onEachAnswer(this::proceed);
+    }
+
+    void onLost() {
+        context.phase().moveTo(Phase.UNLINKED);
+        sends.onLost();
+        consumers.onLost();
+        branches.onLost();
+        context.monitor().setReachable(false);
+    }
+
+    /**
+     * Writes the frames that open the session and its consumers.
+     *
+     * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
+     */
+    void reopen(OutgoingFrame openSession, boolean isSameRun) {
+        context.phase().moveTo(Phase.OPENING);
+        isSessionAnswered = false;
+        context.monitor().setReachable(true);
+        context.writer().write(openSession);
+        consumers.reopen(isSameRun);
+        acknowledgements.reopen();
+    }
+
+    /** Called after the broker's outcomes have been applied to the send log and the credit has been set. */
+    void onSessionAnswered() {
+        isSessionAnswered = true;
+        proceed();
+    }
+
+    private void proceed() {
+        if (context.phase().is(Phase.OPENING) && isSessionAnswered && consumers.isAnswered()) {
+            // A commit is resent only once it is known that the session still owns all the deliveries in it.
+            List<DeliveryLostInOutage> refused = new ArrayList<>(consumers.takeLostDeliveries());
+            refused.removeIf(branches::onRefused);
+            transaction.onRefused(refused);
+            transaction.onResumed();
+            // A broker that has closed the session has forgotten its sequences, and would store a resend as a new
+            // message.
+            if (!requests.isCloseSent()) {
+                sends.prepareReplay();
+            }
+            branches.prepareReplay();
+            context.phase().moveTo(Phase.REPLAYING);
+            replay();
+        }
+    }
+
+    /** Continues the replay from where the credit ran out. */
+    void replay() {
+        if (context.phase().is(Phase.REPLAYING) && sends.replay() && branches.replay()) {
+            context.phase().moveTo(Phase.LINKED);
+            requests.replay();
+            context.monitor().signalResponse();
+            context.monitor().signalArrival();
+        }
+    }
+}

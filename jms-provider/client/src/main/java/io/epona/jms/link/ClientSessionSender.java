@@ -1,0 +1,114 @@
+package io.epona.jms.link;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.receive.SessionTransport;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.UnpreparedXaWork;
+import jakarta.jms.JMSException;
+
+/**
+ * The send path of a session: waits for credit, then sends the message in an XA branch, in the local transaction, or on
+ * its own. Any thread; blocking methods take the session lock and wait through a reconnect.
+ */
+public final class ClientSessionSender {
+    private final ClientSessionContext context;
+    private final SessionXaBranches.Owner session;
+    private final SessionTransport link;
+    private final SendFlowControlWindow sends;
+    private final SessionXaBranches branches;
+    private final SessionTransactionControl transactions;
+    private final ClientSessionLock monitor;
+    private final UnpreparedXaWork branchWork;
+    private final boolean isTransacted;
+
+    ClientSessionSender(
+            ClientSessionContext context,
+            SessionXaBranches.Owner session,
+            SessionTransport link,
+            SendFlowControlWindow sends,
+            SessionXaBranches branches,
+            SessionTransactionControl transactions) {
+        this.context = context;
+        this.session = session;
+        this.link = link;
+        this.sends = sends;
+        this.branches = branches;
+        this.transactions = transactions;
+        this.monitor = context.monitor();
+        this.branchWork = branches.work();
+        this.isTransacted = transactions.isTransacted();
+    }
+
+    /**
+     * Sends an encoded message. Blocks while there is no credit and, unless a completion listener receives the outcome,
+     * while disconnected.
+     *
+     * @param isAwaited whether the caller waits for the outcome next, if there is one
+     * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
+     */
+    public long send(EncodedMessageSlice message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
+            throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            if (isTransacted) {
+                transactions.checkLastCommit();
+            }
+            if (!sends.hasRoom()) {
+                sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
+            }
+            // Check again after the wait: the broker drops a connection that sends on a closed session.
+            session.checkNotEnded();
+            branches.checkBranchNotEnded();
+            if (branchWork.isActive()) {
+                branchWork.send(message);
+                return 0;
+            } else if (isTransacted) {
+                // A rollback-only transaction need not send anything; its commit reports the failure.
+                if (!transactions.isRollbackOnly()) {
+                    sends.sendTransacted(message);
+                }
+                return 0;
+            } else if (isPersistent
+                    || !context.phase().isLinked()
+                    || (link.checksSends() || sends.isRejectionAnnounced()) && sends.isFirstTo(destination)) {
+                return sends.sendConfirmed(message, isAwaited);
+            }
+            sends.sendUnconfirmed(message);
+            return 0;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Blocks until the broker has confirmed the send with this sequence; throws if it was rejected. */
+    public void awaitSent(long sequence, String destination) throws JMSException {
+        monitor.lock();
+        try {
+            ClientErrorCodeAndText refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
+            if (refusal != null) {
+                throw refusal.toException();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Whether the outcome of this sequence is known. Lock held. */
+    public boolean isSettled(long sequence) {
+        assert monitor.isHeld();
+        return sends.log().isSettled(sequence);
+    }
+
+    /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
+    public JMSException takeRejection(long sequence) {
+        assert monitor.isHeld();
+        ClientErrorCodeAndText rejection = sends.log().takeRejection(sequence);
+        return rejection == null ? null : rejection.toException();
+    }
+}

@@ -1,6 +1,0 @@
-package io.epona.jms.link;
-
-import io.epona.protocol.EponaUri;
-
-/** The URI and credentials with which to connect. */
-public record ConnectTarget(EponaUri uri, Credentials credentials) {}

@@ -1,0 +1,181 @@
+package io.epona.jms.link;
+
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ConsumerRollbackHandler;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.ClientSessionReceiver;
+import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.xa.SessionXaBranches;
+import jakarta.jms.JMSException;
+import java.util.function.Function;
+
+/**
+ * Commits, rolls back and recovers a session. Explicit acknowledgements are here too, because they are sent as commits.
+ * Any thread; blocking methods take the session lock and wait through a reconnect.
+ */
+public final class SessionTransactionControl {
+    private final ClientSessionContext context;
+    private final SessionXaBranches.Owner session;
+    private final SendFlowControlWindow sends;
+    private final LocalTransactionState transaction;
+    private final RequestsAwaitingResponse requests;
+    private final ClientSessionReceiver receiving;
+    private final boolean isTransacted;
+    private final ClientSessionLock monitor;
+    private final ConsumerRollbackHandler recovery;
+
+    SessionTransactionControl(
+            ClientSessionContext context,
+            SessionXaBranches.Owner session,
+            SendFlowControlWindow sends,
+            LocalTransactionState transaction,
+            RequestsAwaitingResponse requests,
+            ClientSessionReceiver receiving,
+            boolean isTransacted) {
+        this.context = context;
+        this.session = session;
+        this.sends = sends;
+        this.transaction = transaction;
+        this.requests = requests;
+        this.receiving = receiving;
+        this.isTransacted = isTransacted;
+        this.monitor = context.monitor();
+        this.recovery = receiving.recovery();
+    }
+
+    boolean isTransacted() {
+        return isTransacted;
+    }
+
+    /** Whether the current transaction can no longer commit. Lock held. */
+    boolean isRollbackOnly() {
+        return transaction.rollbackCause() != null;
+    }
+
+    /** Waits for a commit whose caller was interrupted or timed out, and throws if it was rejected. Lock held. */
+    void checkLastCommit() throws JMSException {
+        throwIfRejected(transaction.awaitSettled(), LocalTransactionState::rolledBack);
+    }
+
+    /**
+     * Blocks until the commit is durable. After an interrupt or a timeout, the next call on the session first waits for
+     * the outcome.
+     *
+     * @throws jakarta.jms.TransactionRolledBackException if the transaction was rolled back
+     */
+    public void commit() throws JMSException {
+        commit("commit", LocalTransactionState::rolledBack);
+    }
+
+    /**
+     * Acknowledges everything that a non-transacted session has delivered. It is sent as a commit, so it is atomic and
+     * its outcome is known even after a reconnect. Blocks until it is durable.
+     *
+     * @throws JMSException if a message went to another consumer while the connection was lost; then nothing is
+     *     acknowledged, and the remaining messages are redelivered
+     */
+    public void acknowledge() throws JMSException {
+        commit("acknowledge", reason -> LocalTransactionState.lostToOtherConsumer());
+    }
+
+    private void commit(String what, Function<ClientErrorCodeAndText, JMSException> rejection) throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            throwIfRejected(transaction.awaitSettled(), rejection);
+            monitor.await(this::canCommit, context.responseWait(what));
+            // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
+            session.checkNotEnded();
+            throwIfRejected(transaction.rollbackCause(), rejection);
+            if (!transaction.isEmpty()) {
+                transaction.commit();
+                throwIfRejected(transaction.awaitSettled(), rejection);
+                session.forgetSettled();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
+    private boolean canCommit() {
+        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isFailedOrClosed();
+    }
+
+    /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
+    private void throwIfRejected(ClientErrorCodeAndText reason, Function<ClientErrorCodeAndText, JMSException> rejection)
+            throws JMSException {
+        if (reason != null) {
+            recoverAll();
+            throw rejection.apply(reason);
+        }
+    }
+
+    /**
+     * Acknowledges a single delivery, also as a commit. Does nothing if it was already acknowledged or requeued.
+     *
+     * @throws JMSException if the message went to another consumer while the connection was lost
+     */
+    public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            monitor.await(context.phase()::isLinked, context.responseWait("acknowledge"));
+            session.checkNotEnded();
+            boolean isTaken = consumer.deliveries().takeLost(delivery.id());
+            if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
+                isTaken = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge") != null;
+                session.forgetSettled();
+            }
+            if (isTaken) {
+                throw LocalTransactionState.lostToOtherConsumer();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Blocks until the broker has requeued the unacknowledged messages and rolled back the transaction. */
+    public void recover() throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            if (transaction.awaitSettled() != null || !transaction.isEmpty() || receiving.hasLoaded()) {
+                recoverAll();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /**
+     * Blocks until the broker has requeued the prefetched messages too, so that they do not overtake messages that
+     * another session has requeued.
+     */
+    public void returnPrefetched() throws JMSException {
+        monitor.lock();
+        try {
+            session.checkNotEnded();
+            recoverAll();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    void recoverAll() throws JMSException {
+        RequestsAwaitingResponse.Request request = beginRecovery();
+        requests.await(request, "recover");
+        request.throwIfRejected();
+    }
+
+    RequestsAwaitingResponse.Request beginRecovery() {
+        recovery.beginRecovery();
+        transaction.reset();
+        return requests.begin(recovery::recoverFrame, () -> recovery.endRecovery(isTransacted));
+    }
+}

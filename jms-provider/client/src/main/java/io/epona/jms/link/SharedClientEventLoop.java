@@ -1,0 +1,55 @@
+package io.epona.jms.link;
+
+import io.epona.protocol.transport.ClientEventLoop;
+import io.epona.protocol.transport.Transports;
+
+/** The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. Thread-safe. */
+final class SharedClientEventLoop {
+    /**
+     * Created eagerly: an application server may have closed the class loader by the time the last connection closes.
+     */
+    private final ClassLoaderLeakWorkaround traces = new ClassLoaderLeakWorkaround();
+
+    private ClientEventLoop loop;
+    private SharedClientSocketPool sockets;
+    private int userCount;
+
+    /** The shared resources that a connection uses until it releases them. */
+    record Lease(ClientEventLoop loop, SharedClientSocketPool sockets) {}
+
+    synchronized Lease acquire() {
+        if (userCount++ == 0) {
+            loop = Transports.newClientLoop("epona-client");
+            sockets = new SharedClientSocketPool();
+        }
+        return new Lease(loop, sockets);
+    }
+
+    /**
+     * Call once per acquire, after disconnecting. The last call blocks until the loop's thread has terminated, so that
+     * undeploying an application leaks nothing. Another application may connect meanwhile:
+     * <ol>
+     * <li>The last connection closes and detaches the loop, under the lock.
+     * <li>A new connection finds no loop and starts its own.
+     * <li>The old loop stops outside the lock, which blocks only the closing thread.
+     * </ol>
+     */
+    void release() {
+        ClientEventLoop unused = removeUser();
+        if (unused != null) {
+            unused.end();
+            traces.clear();
+        }
+    }
+
+    /** Returns the loop if this was its last user, else null. */
+    private synchronized ClientEventLoop removeUser() {
+        if (--userCount > 0) {
+            return null;
+        }
+        ClientEventLoop unused = loop;
+        loop = null;
+        sockets = null;
+        return unused;
+    }
+}

@@ -1,0 +1,357 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.WaitTimeouts;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The receive path of a session: buffers deliveries from the broker, passes them to the application, replenishes credit
+ * and acknowledges. Any thread; each method says whether it takes the session lock or expects it held.
+ */
+public final class ClientSessionReceiver implements ConsumerFrameHandler {
+    /** The batch size of DUPS_OK acknowledgements. */
+    private static final int LAZY_BATCH_COUNT = 64;
+    /** Above this many unconfirmed acknowledgements no credit is granted, since a resume must list them all. */
+    private static final int UNCONFIRMED_LIMIT = Protocol.MAX_IN_FLIGHT / 2;
+
+    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
+    private final SessionTransport link;
+    private final EponaUri uri;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final ConsumerOpener opening;
+    private final AcknowledgementBatcher acknowledgements;
+    private final RequestsAwaitingResponse requests;
+    private final MessageGroupRefetcher refetch;
+    private final ConsumerLifecycle lifecycle;
+    private final ConsumerRollbackHandler recovery;
+    private int lazyCount;
+
+    public ClientSessionReceiver(
+            ClientSessionContext context,
+            SessionTransport link,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            ConsumerOpener opening,
+            AcknowledgementBatcher acknowledgements,
+            RequestsAwaitingResponse requests) {
+        this.context = context;
+        this.monitor = context.monitor();
+        this.link = link;
+        this.uri = context.uri();
+        this.consumers = consumers;
+        this.flow = flow;
+        this.opening = opening;
+        this.acknowledgements = acknowledgements;
+        this.requests = requests;
+        this.refetch = new MessageGroupRefetcher(context, consumers, flow, requests);
+        this.lifecycle = new ConsumerLifecycle(context, link, this, consumers, opening, acknowledgements, requests);
+        this.recovery = new ConsumerRollbackHandler(context, consumers, flow, acknowledgements, lifecycle);
+    }
+
+    public ConsumerLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    public ConsumerRollbackHandler recovery() {
+        return recovery;
+    }
+
+    @Override
+    public int session() {
+        return context.number();
+    }
+
+    /** Starts or stops delivery to the application. Takes the lock. */
+    public void setStarted(boolean isStarted) {
+        monitor.lock();
+        try {
+            flow.setStarted(isStarted);
+            if (isStarted) {
+                wakeConsumers();
+            }
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
+    public void wakeConsumers() {
+        assert monitor.isHeld();
+        consumers.all().forEach(ClientConsumer::arrived);
+        monitor.signalArrival();
+    }
+
+    /** Whether delivery to the application is started. Lock held. */
+    public boolean isStarted() {
+        assert monitor.isHeld();
+        return flow.isStarted();
+    }
+
+    /**
+     * Takes the next delivery for the application; null if there is none now. Lock held.
+     *
+     * @param mayFetch false if the caller will not wait for a message that is fetched on demand
+     * @throws JMSException if the connection or this consumer has failed permanently
+     */
+    public InboundDelivery next(ClientConsumer consumer, boolean mayFetch) throws JMSException {
+        assert monitor.isHeld();
+        monitor.checkAlive();
+        if (consumer.failure() != null) {
+            throw consumer.failure().toException();
+        }
+        refetch.beginIfFenced(consumer);
+        InboundDelivery delivery = null;
+        if (flow.mayDeliver(consumer)) {
+            delivery = consumer.deliveries().deliverNext();
+            if (delivery != null) {
+                consumer.prefetch().use(delivery);
+                replenish(consumer);
+                return delivery;
+            }
+            if (mayFetch) {
+                consumer.prefetch().requestOne(consumer.number(), context.writer());
+            }
+            consumer.prefetch().reportStarved(consumer, context.writer());
+        }
+        endBatch();
+        return delivery;
+    }
+
+    /**
+     * Before a receive returns null, polls the broker for messages that may not have arrived yet. Call {@link #next}
+     * afterwards. Blocks for a round trip, as long as the broker is connected and responsive. Lock held.
+     *
+     * @param hasNotWaited whether the receive had no timeout to wait for, as in {@code receiveNoWait}
+     */
+    public void pollBroker(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
+        assert monitor.isHeld();
+        if (refetch.await() && flow.mayDeliver(consumer)) {
+            consumer.prefetch().requestOne(consumer.number(), context.writer());
+        }
+        if (!hasNotWaited && !consumer.prefetch().isNone()
+                || !flow.mayDeliver(consumer)
+                || !context.phase().isLinked()
+                || link.protocolVersion() < Protocol.HOLD_VERSION) {
+            return;
+        }
+        consumer.prefetch().reportStarved(consumer, context.writer());
+        boolean endsCredit = consumer.prefetch().isNone();
+        RequestsAwaitingResponse.Request request =
+                requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
+                    if (endsCredit) {
+                        consumer.prefetch().onEnded();
+                        // If the response is late, another receive may be waiting, and needs new credit.
+                        monitor.signalArrival();
+                    }
+                });
+        CloseDeadline limit = link.closeDeadline();
+        if (monitor.awaitAnswer(
+                () -> request.isComplete() || !context.phase().isLinked() || monitor.isFailedOrClosed(), limit)) {
+            return;
+        } else if (limit.hasRequestTimedOut()) {
+            // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
+            throw JmsExceptionFactory.of(
+                    ErrorCode.OUTCOME_UNKNOWN, "no response in time: poll for messages waitedMs=" + limit.elapsedMs());
+        }
+        WaitTimeouts.warn("lookForMessages", limit.elapsedMs());
+    }
+
+    /** Removes deliveries that have moved to another session. Lock held. */
+    void moveAway(ClientConsumer source, List<InboundDelivery> moved) {
+        assert monitor.isHeld();
+        source.deliveries().moveAway(moved);
+        moved.forEach(source.prefetch()::use);
+        if (!source.isClosing()) {
+            replenish(source);
+        }
+    }
+
+    /** Adopts deliveries from another session; does nothing if this one was closed meanwhile. Takes the lock. */
+    void adoptLoad(ServerSessionTransferRequest load, Consumer<ClientConsumer> onLoaded) {
+        monitor.lock();
+        try {
+            if (!link.isOpen(session())) {
+                return;
+            }
+            ClientConsumer loaded = ClientConsumer.loaded(
+                    load.consumer(),
+                    this,
+                    load.source().source(),
+                    new PrefetchCredit(uri),
+                    consumers.waiting(),
+                    load.chosen());
+            consumers.add(loaded);
+            link.add(loaded);
+            onLoaded.accept(loaded);
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /** Whether any loaded message has yet to be delivered to the application. Lock held. */
+    public boolean hasLoaded() {
+        assert monitor.isHeld();
+        return consumers.all().stream().anyMatch(each -> each.isLoaded() && hasLoaded(each));
+    }
+
+    /** Whether this load has messages yet to be delivered to the application. Lock held. */
+    public boolean hasLoaded(ClientConsumer loaded) {
+        assert monitor.isHeld();
+        return loaded.deliveries().hasPrefetched();
+    }
+
+    /**
+     * Takes the next loaded delivery; null if it cannot be delivered yet. Lock held.
+     *
+     * @throws JMSException if the connection has failed permanently
+     */
+    public InboundDelivery nextLoaded(ClientConsumer loaded) throws JMSException {
+        assert monitor.isHeld();
+        monitor.checkAlive();
+        return flow.mayDeliverLoaded(loaded) ? loaded.deliveries().deliverNext() : null;
+    }
+
+    /** Flushes the batched DUPS_OK acknowledgements, since no more may follow for a while. Lock held. */
+    public void endBatch() {
+        assert monitor.isHeld();
+        if (lazyCount > 0) {
+            schedule();
+        }
+    }
+
+    /** Whether the consumer has failed permanently although its connection has not. Lock held. */
+    public boolean hasFailed(ClientConsumer consumer) {
+        assert monitor.isHeld();
+        return consumer.failure() != null;
+    }
+
+    private void replenish(ClientConsumer consumer) {
+        if (consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT) {
+            consumer.prefetch().replenish(consumer.number(), context.writer());
+        }
+    }
+
+    /**
+     * Reports to the broker that the delivery just taken has expired and is withheld from the application. The broker
+     * treats it like any expired message. Lock held.
+     */
+    public void expire(ClientConsumer consumer, InboundDelivery delivery) {
+        assert monitor.isHeld();
+        consumer.deliveries().expire(delivery);
+        context.writer().expired(consumer.number(), delivery.id());
+    }
+
+    /** Acknowledges a delivery without waiting; does nothing if it was requeued. Lock held. */
+    public void acknowledge(ClientConsumer consumer, InboundDelivery delivery) {
+        assert monitor.isHeld();
+        consumers.acknowledge(consumer, delivery.id());
+        schedule();
+    }
+
+    /** Like {@link #acknowledge}, but in batches. Lock held. */
+    public void acknowledgeLazily(ClientConsumer consumer, InboundDelivery delivery) {
+        assert monitor.isHeld();
+        consumers.acknowledge(consumer, delivery.id());
+        if (++lazyCount >= LAZY_BATCH_COUNT) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        lazyCount = 0;
+        acknowledgements.schedule();
+    }
+
+    /** Acknowledges only this delivery, without waiting; does nothing if it was requeued. Lock held. */
+    public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) {
+        assert monitor.isHeld();
+        if (consumer.deliveries().acknowledgeAlone(delivery.id())) {
+            acknowledgements.writeOnly(consumer, delivery.id());
+        }
+    }
+
+    // Called by the event loop; these methods take the lock
+
+    @Override
+    public void onDeliveries(InboundDeliveryBatch arrivals, int from, int to) {
+        monitor.lock();
+        try {
+            for (int i = from; i < to; i++) {
+                onDelivery(arrivals.consumer(i), arrivals.delivery(i));
+            }
+            monitor.signalArrival();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private void onDelivery(ClientConsumer consumer, InboundDelivery delivery) {
+        if (flow.isRecovering() || consumer.isClosing() || !consumer.isOpenOnLink()) {
+            consumer.deliveries().skip(delivery);
+            return;
+        }
+        if (link.protocolVersion() < Protocol.HOLD_VERSION) {
+            delivery.ignorePriority();
+        }
+        consumer.deliveries().add(delivery);
+        if (delivery.isInGroup()) {
+            consumer.prefetch().expectGroups();
+        }
+        consumer.arrived();
+    }
+
+    @Override
+    public void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded) {
+        monitor.lock();
+        try {
+            opening.onRefused(consumer, refused);
+            if (hasHoldEnded) {
+                // Another consumer may have seen the prefetched messages, so they must be redelivered and flagged.
+                consumers.returnPrefetched(consumer);
+            }
+            requests.complete(request, null);
+            lifecycle.forgetSettled();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    @Override
+    public void onHeldRefused(ClientConsumer consumer, Set<Long> refused) {
+        monitor.lock();
+        try {
+            opening.onRefused(consumer, refused);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    public void onAcknowledgeConfirmed(long sequence) {
+        monitor.lock();
+        try {
+            acknowledgements.confirmTo(sequence, this::onConfirmed);
+            monitor.signalResponse();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private void onConfirmed(ClientConsumer consumer) {
+        replenish(consumer);
+        lifecycle.forgetIfSettled(consumer);
+    }
+}

@@ -1,0 +1,20 @@
+package io.epona.jms.receive;
+
+import java.util.Set;
+
+/** Receives the broker's frames for the consumers of one session. Event loop. */
+public interface ConsumerFrameHandler {
+    /** The number of the session. */
+    int session();
+
+    /** Receives the batch's deliveries from index {@code from} up to, but excluding, {@code to}. */
+    void onDeliveries(InboundDeliveryBatch arrivals, int from, int to);
+
+    /**
+     * @param hasHoldEnded whether the consumer's unacknowledged messages were available to other consumers meanwhile
+     */
+    void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded);
+
+    /** Some unacknowledged messages of a consumer that is being reopened went to other consumers; more may follow. */
+    void onHeldRefused(ClientConsumer consumer, Set<Long> refused);
+}

@@ -1,0 +1,67 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
+
+/**
+ * The consumers' side of a recover or rollback: returns unacknowledged deliveries to the broker. Guarded by the session
+ * lock.
+ */
+public final class ConsumerRollbackHandler {
+    private final ClientSessionContext context;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final AcknowledgementBatcher acknowledgements;
+    private final ConsumerLifecycle lifecycle;
+    private final ClientSessionLock monitor;
+
+    ConsumerRollbackHandler(
+            ClientSessionContext context,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            AcknowledgementBatcher acknowledgements,
+            ConsumerLifecycle lifecycle) {
+        this.context = context;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.acknowledgements = acknowledgements;
+        this.lifecycle = lifecycle;
+        this.monitor = context.monitor();
+    }
+
+    /** Starts returning all unacknowledged deliveries; those that arrive from now on are dropped. Lock held. */
+    public void beginRecovery() {
+        assert monitor.isHeld();
+        acknowledgements.write();
+        consumers.returnOvertaken();
+        flow.setRecovering(true);
+        for (ClientConsumer consumer : consumers.all()) {
+            consumer.deliveries().dropPrefetched();
+            consumer.prefetch().revoke();
+        }
+    }
+
+    /** Builds the recover request, which reports what the application has received. Lock held. */
+    public OutgoingFrame recoverFrame(int request) {
+        assert monitor.isHeld();
+        return SessionRequestEncoder.recover(request, context.number(), consumers.deliveredRanges());
+    }
+
+    /** Called once the broker has requeued the deliveries. Lock held. */
+    public void endRecovery(boolean isTransacted) {
+        assert monitor.isHeld();
+        flow.setRecovering(false);
+        consumers.fence().lower();
+        for (ClientConsumer consumer : consumers.all()) {
+            if (isTransacted) {
+                consumer.deliveries().releaseAll();
+            } else {
+                consumer.deliveries().releaseUnacknowledged();
+            }
+            flow.grant(consumer);
+        }
+        lifecycle.forgetSettled();
+        monitor.signalArrival();
+    }
+}

@@ -1,0 +1,72 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import jakarta.jms.JMSException;
+
+/**
+ * Clears a session's {@link XaMessageGroupOrderGuard}: its consumers return their prefetched messages and fetch again. Guarded by the
+ * session lock.
+ */
+final class MessageGroupRefetcher {
+    private final ClientSessionContext context;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final RequestsAwaitingResponse requests;
+    private final XaMessageGroupOrderGuard fence;
+
+    MessageGroupRefetcher(
+            ClientSessionContext context, SessionConsumerSet consumers, ConsumerFlowControl flow, RequestsAwaitingResponse requests) {
+        this.context = context;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.requests = requests;
+        this.fence = consumers.fence();
+    }
+
+    /**
+     * Starts a refetch if only the fence blocks the consumer; does not block. Credit is revoked first, or the broker
+     * would resend the returned messages among later ones that are still in transit.
+     */
+    void beginIfFenced(ClientConsumer asking) {
+        if (!fence.isUp() || fence.isDraining() || !flow.isFlowing(asking)) {
+            return;
+        }
+        fence.lower();
+        for (ClientConsumer consumer : consumers.all()) {
+            if (!consumer.isClosing()) {
+                fence.beginDrain();
+                consumer.prefetch().revoke();
+                requests.begin(
+                        number -> SessionRequestEncoder.look(number, consumer.number(), true),
+                        () -> onDrained(consumer));
+            }
+        }
+    }
+
+    private void onDrained(ClientConsumer consumer) {
+        consumers.returnPrefetched(consumer);
+        fence.endDrain();
+        if (!fence.isDraining()) {
+            for (ClientConsumer each : consumers.all()) {
+                flow.grant(each);
+                each.arrived();
+            }
+            context.monitor().signalArrival();
+        }
+    }
+
+    /** Blocks until a running refetch ends or the link is lost; returns whether one was running. */
+    boolean await() throws JMSException {
+        if (!fence.isDraining()) {
+            return false;
+        }
+        context.monitor()
+                .awaitUninterruptibly(
+                        () -> !fence.isDraining()
+                                || !context.phase().isLinked()
+                                || context.monitor().isFailedOrClosed(),
+                        context.responseWait("return prefetched messages"));
+        return true;
+    }
+}

@@ -1,0 +1,248 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.AcknowledgeEncoder;
+import io.epona.protocol.wire.BrowseEncoder;
+import io.epona.protocol.wire.CloseConsumerEncoder;
+import io.epona.protocol.wire.CloseSessionEncoder;
+import io.epona.protocol.wire.CommitEncoder;
+import io.epona.protocol.wire.CreateTemporaryEncoder;
+import io.epona.protocol.wire.DeleteTemporaryEncoder;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.GiveBackEncoder;
+import io.epona.protocol.wire.HeldMoreEncoder;
+import io.epona.protocol.wire.LoadEncoder;
+import io.epona.protocol.wire.LookEncoder;
+import io.epona.protocol.wire.OpenConsumerEncoder;
+import io.epona.protocol.wire.OpenSessionEncoder;
+import io.epona.protocol.wire.RecoverEncoder;
+import io.epona.protocol.wire.UnsubscribeEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Encodes session and consumer frames. Those of the hot path are in {@link ClientFrameWriter}. */
+public final class SessionRequestEncoder {
+    /** Upper bound on the fixed part of a frame, including group headers and the length prefixes of strings. */
+    private static final int FIXED_LENGTH = 128;
+
+    private static final int RANGE_LENGTH = AcknowledgeEncoder.RangesEncoder.sbeBlockLength();
+    private static final int HELD_LENGTH = OpenConsumerEncoder.HeldEncoder.sbeBlockLength();
+    private static final int DELIVERED_LENGTH = RecoverEncoder.DeliveredEncoder.sbeBlockLength();
+
+    private static final int LOADED_LENGTH = LoadEncoder.DeliveriesEncoder.sbeBlockLength();
+
+    private SessionRequestEncoder() {}
+
+    /** @param sendTimeoutMs how long the broker may hold a send under backpressure; 0 for no limit */
+    public static OutgoingFrame openSession(int request, int session, long producerId, int sendTimeoutMs) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            OpenSessionEncoder open = new OpenSessionEncoder().wrapAndApplyHeader(buffer, offset, header);
+            open.request(request).session(session).producerId(producerId).sendTimeoutMs(sendTimeoutMs);
+            return Protocol.HEADER_LENGTH + open.encodedLength();
+        });
+    }
+
+    public static OutgoingFrame closeSession(int request, int session) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            CloseSessionEncoder close = new CloseSessionEncoder().wrapAndApplyHeader(buffer, offset, header);
+            close.request(request).session(session);
+            return Protocol.HEADER_LENGTH + close.encodedLength();
+        });
+    }
+
+    /**
+     * Opens a consumer.
+     *
+     * @param priority the consumer's priority, not a message's
+     * @param held the first batch of deliveries to reclaim; {@link #heldMore} lists the rest
+     */
+    static OutgoingFrame openConsumer(
+            int request,
+            int session,
+            ClientConsumer consumer,
+            int priority,
+            boolean isResumed,
+            DeliveriesReclaimedOnResume.Piece held) {
+        ConsumerDestinationSpec source = consumer.source();
+        SubscriptionOptions terms = source.options();
+        long nextDeliveryId = consumer.deliveries().nextId();
+        byte[] selector = source.selector().getBytes(StandardCharsets.UTF_8);
+        int maxLength = FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH + HELD_LENGTH * held.count() + selector.length;
+        return new OutgoingFrame(maxLength, (buffer, offset, header) -> {
+            OpenConsumerEncoder open = new OpenConsumerEncoder().wrapAndApplyHeader(buffer, offset, header);
+            open.request(request)
+                    .session(session)
+                    .consumer(consumer.number())
+                    .destinationKind(source.kind())
+                    .nextDeliveryId(nextDeliveryId)
+                    .heldMore(held.countBehind())
+                    .priority(priority)
+                    .from(terms.startPosition().position());
+            open.flags()
+                    .clear()
+                    .resumed(isResumed)
+                    .durable(terms.isDurable())
+                    .shared(terms.isShared())
+                    .noLocal(terms.isNoLocal())
+                    .loads(source.isLoading());
+            OpenConsumerEncoder.HeldEncoder group = open.heldCount(held.count());
+            for (int i = held.from(); i < held.to(); i++) {
+                group.next()
+                        .deliveryId(held.all().id(i))
+                        .messageNumber(held.all().messageNumber(i));
+            }
+            open.destination(source.destination())
+                    .subscription(source.subscription())
+                    .putSelector(selector, 0, selector.length);
+            return Protocol.HEADER_LENGTH + open.encodedLength();
+        });
+    }
+
+    /** Lists further deliveries that a consumer reclaims while it is being reopened. */
+    static OutgoingFrame heldMore(int consumer, DeliveriesReclaimedOnResume.Piece held) {
+        return new OutgoingFrame(FIXED_LENGTH + HELD_LENGTH * held.count(), (buffer, offset, header) -> {
+            HeldMoreEncoder more = new HeldMoreEncoder().wrapAndApplyHeader(buffer, offset, header);
+            more.consumer(consumer);
+            HeldMoreEncoder.HeldEncoder group = more.heldCount(held.count());
+            for (int i = held.from(); i < held.to(); i++) {
+                group.next()
+                        .deliveryId(held.all().id(i))
+                        .messageNumber(held.all().messageNumber(i));
+            }
+            return Protocol.HEADER_LENGTH + more.encodedLength();
+        });
+    }
+
+    static OutgoingFrame closeConsumer(int request, int consumer, long deliveredTo) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            CloseConsumerEncoder close = new CloseConsumerEncoder().wrapAndApplyHeader(buffer, offset, header);
+            close.request(request).consumer(consumer).deliveredTo(deliveredTo);
+            return Protocol.HEADER_LENGTH + close.encodedLength();
+        });
+    }
+
+    static OutgoingFrame giveBack(int consumer, DeliveryIdRanges ranges) {
+        return new OutgoingFrame(FIXED_LENGTH + RANGE_LENGTH * ranges.count(), (buffer, offset, header) -> {
+            GiveBackEncoder frame = new GiveBackEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.consumer(consumer);
+            GiveBackEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
+            for (int i = 0; i < ranges.count(); i++) {
+                group.next().from(ranges.from(i)).to(ranges.to(i));
+            }
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    static OutgoingFrame look(int request, int consumer, boolean endsCredit) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            LookEncoder frame = new LookEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.request(request).consumer(consumer).endsCredit((short) (endsCredit ? 1 : 0));
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    /** The deliveries are chosen each time the frame is encoded. */
+    static OutgoingFrame load(int request, ServerSessionTransferRequest load) {
+        int maxLength = FIXED_LENGTH + LOADED_LENGTH * load.limit();
+        return new OutgoingFrame(maxLength, (buffer, offset, header) -> {
+            List<InboundDelivery> deliveries = load.choose();
+            LoadEncoder frame = new LoadEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.request(request)
+                    .source(load.source().number())
+                    .session(load.session())
+                    .consumer(load.consumer());
+            LoadEncoder.DeliveriesEncoder group = frame.deliveriesCount(deliveries.size());
+            for (InboundDelivery delivery : deliveries) {
+                group.next().deliveryId(delivery.id());
+            }
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    /** The cursor is read each time the frame is encoded. */
+    static OutgoingFrame browse(int request, int session, BrowserSnapshot snapshot, int messages, int bytes) {
+        byte[] selector = snapshot.selector().getBytes(StandardCharsets.UTF_8);
+        return new OutgoingFrame(
+                FIXED_LENGTH + Protocol.MAX_NAME_LENGTH + selector.length, (buffer, offset, header) -> {
+                    BrowseEncoder browse = new BrowseEncoder().wrapAndApplyHeader(buffer, offset, header);
+                    browse.request(request)
+                            .session(session)
+                            .messages(messages)
+                            .priority((short) snapshot.priority())
+                            .bytes(bytes)
+                            .lastMessage(snapshot.lastMessage())
+                            .afterMessage(snapshot.afterMessage())
+                            .queue(snapshot.queue())
+                            .putSelector(selector, 0, selector.length);
+                    return Protocol.HEADER_LENGTH + browse.encodedLength();
+                });
+    }
+
+    public static OutgoingFrame createTemporary(int request, DestinationKind kind, String destination) {
+        return new OutgoingFrame(FIXED_LENGTH + Protocol.MAX_NAME_LENGTH, (buffer, offset, header) -> {
+            CreateTemporaryEncoder create = new CreateTemporaryEncoder().wrapAndApplyHeader(buffer, offset, header);
+            create.request(request).destinationKind(kind).destination(destination);
+            return Protocol.HEADER_LENGTH + create.encodedLength();
+        });
+    }
+
+    public static OutgoingFrame deleteTemporary(int request, DestinationKind kind, String destination) {
+        return new OutgoingFrame(FIXED_LENGTH + Protocol.MAX_NAME_LENGTH, (buffer, offset, header) -> {
+            DeleteTemporaryEncoder delete = new DeleteTemporaryEncoder().wrapAndApplyHeader(buffer, offset, header);
+            delete.request(request).destinationKind(kind).destination(destination);
+            return Protocol.HEADER_LENGTH + delete.encodedLength();
+        });
+    }
+
+    public static OutgoingFrame unsubscribe(int request, String subscription) {
+        return new OutgoingFrame(FIXED_LENGTH + Protocol.MAX_NAME_LENGTH, (buffer, offset, header) -> {
+            UnsubscribeEncoder unsubscribe = new UnsubscribeEncoder().wrapAndApplyHeader(buffer, offset, header);
+            unsubscribe.request(request).subscription(subscription);
+            return Protocol.HEADER_LENGTH + unsubscribe.encodedLength();
+        });
+    }
+
+    static OutgoingFrame acknowledge(int session, long sequence, List<AckRange> ranges) {
+        return new OutgoingFrame(FIXED_LENGTH + RANGE_LENGTH * ranges.size(), (buffer, offset, header) -> {
+            AcknowledgeEncoder acknowledge = new AcknowledgeEncoder().wrapAndApplyHeader(buffer, offset, header);
+            acknowledge.session(session).sequence(sequence);
+            AcknowledgeEncoder.RangesEncoder group = acknowledge.rangesCount(ranges.size());
+            for (AckRange range : ranges) {
+                group.next()
+                        .consumer(range.consumer().number())
+                        .from(range.from())
+                        .to(range.to());
+            }
+            return Protocol.HEADER_LENGTH + acknowledge.encodedLength();
+        });
+    }
+
+    public static OutgoingFrame commit(int session, long sequence, int sendCount, List<AckRange> ranges) {
+        return new OutgoingFrame(FIXED_LENGTH + RANGE_LENGTH * ranges.size(), (buffer, offset, header) -> {
+            CommitEncoder commit = new CommitEncoder().wrapAndApplyHeader(buffer, offset, header);
+            commit.session(session).sequence(sequence).sendCount(sendCount);
+            CommitEncoder.RangesEncoder group = commit.rangesCount(ranges.size());
+            for (AckRange range : ranges) {
+                group.next()
+                        .consumer(range.consumer().number())
+                        .from(range.from())
+                        .to(range.to());
+            }
+            return Protocol.HEADER_LENGTH + commit.encodedLength();
+        });
+    }
+
+    static OutgoingFrame recover(int request, int session, List<AckRange> delivered) {
+        return new OutgoingFrame(FIXED_LENGTH + DELIVERED_LENGTH * delivered.size(), (buffer, offset, header) -> {
+            RecoverEncoder recover = new RecoverEncoder().wrapAndApplyHeader(buffer, offset, header);
+            recover.request(request).session(session);
+            RecoverEncoder.DeliveredEncoder group = recover.deliveredCount(delivered.size());
+            for (AckRange range : delivered) {
+                group.next().consumer(range.consumer().number()).to(range.to());
+            }
+            return Protocol.HEADER_LENGTH + recover.encodedLength();
+        });
+    }
+}

@@ -1,0 +1,234 @@
+package io.epona.jms.send;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.receive.AckRange;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.receive.SessionRequestEncoder;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.SessionOpeningPhase;
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.UriOption;
+import jakarta.jms.JMSException;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Writes the sends and commits of a session within the broker's credit, and resends them after a reconnect. Guarded by
+ * the session lock.
+ */
+public final class SendFlowControlWindow {
+    /** How many destinations are remembered on a link. */
+    private static final int KNOWN_LIMIT = 1_000;
+
+    private final ClientSessionContext context;
+    private final ClientFrameWriter writer;
+    private final int sendTimeoutMs;
+    private final UnconfirmedSendLog log;
+    private final Set<EponaDestination> knownDestinations = new HashSet<>();
+    private boolean isRejectionAnnounced;
+    private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
+    private long creditBytes;
+    /** The credit that the broker granted when the session was last opened. */
+    private long windowBytes;
+    /** How many more bytes may be buffered while disconnected. */
+    private long offlineBufferBytes;
+
+    public SendFlowControlWindow(ClientSessionContext context) {
+        this.context = context;
+        this.writer = context.writer();
+        this.log = new UnconfirmedSendLog(context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES));
+        this.sendTimeoutMs = context.uri().option(UriOption.SEND_TIMEOUT_MS);
+    }
+
+    public UnconfirmedSendLog log() {
+        return log;
+    }
+
+    /** Whether the session is connected and has credit. */
+    public boolean hasRoom() {
+        return creditBytes > 0 && context.phase().isLinked();
+    }
+
+    /**
+     * Blocks until there is credit or, while disconnected, buffer space.
+     *
+     * @param hasRoomHere whether the message may be buffered until the reconnect
+     */
+    public void awaitRoom(String destination, BooleanSupplier hasRoomHere) throws JMSException {
+        ClientSessionLock monitor = context.monitor();
+        assert monitor.isHeld();
+        monitor.await(
+                () -> hasRoom() || !context.phase().isLinked() && !monitor.hasFailed() && hasRoomHere.getAsBoolean(),
+                new ClientSessionLock.Wait(
+                        sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
+    }
+
+    /**
+     * Whether one more message can be buffered while disconnected; a transacted one only if the whole transaction stays
+     * replayable.
+     */
+    public boolean canKeep(EncodedMessageSlice message, boolean isTransacted) {
+        return isTransacted ? log.canKeep(message) : offlineBufferBytes > 0;
+    }
+
+    /**
+     * Whether this is the first send to the destination on this link. The broker may reject it for lack of permission,
+     * so it is confirmed even if it is non-persistent. If the permission is revoked later, the broker closes the link.
+     */
+    public boolean isFirstTo(EponaDestination destination) {
+        if (knownDestinations.size() >= KNOWN_LIMIT) {
+            knownDestinations.clear();
+        }
+        return !destination.name().startsWith(Protocol.TEMPORARY_PREFIX) && knownDestinations.add(destination);
+    }
+
+    /** Whether the broker has warned on this link that it may reject the next message. */
+    public boolean isRejectionAnnounced() {
+        return isRejectionAnnounced;
+    }
+
+    /**
+     * The broker has rejected a message, and may reject the next one to the same destination. Sequence 0 is only that
+     * warning.
+     */
+    public void reject(long sequence, ClientErrorCodeAndText reason) {
+        knownDestinations.clear();
+        isRejectionAnnounced |= sequence == 0;
+        log.reject(sequence, reason);
+    }
+
+    /** Sends a message without confirmation. */
+    public void sendUnconfirmed(EncodedMessageSlice message) {
+        creditBytes -= message.length();
+        writer.send(context.number(), false, 0, message, false);
+    }
+
+    /**
+     * Sends a non-transacted message with confirmation, and returns its sequence.
+     *
+     * @param isAwaited whether the caller awaits the confirmation next
+     */
+    public long sendConfirmed(EncodedMessageSlice message, boolean isAwaited) {
+        UnconfirmedSendOrCommit.Message sent = log.addSend(message);
+        if (context.phase().isLinked()) {
+            write(sent, isAwaited);
+        } else {
+            offlineBufferBytes -= message.length();
+            sendLater(sent);
+        }
+        return sent.sequence();
+    }
+
+    public void sendTransacted(EncodedMessageSlice message) {
+        int place = log.addTransacted(message);
+        if (context.phase().isLinked()) {
+            writeTransacted(message, place);
+        } else {
+            sendLater(log.last());
+        }
+    }
+
+    /** Unsettled sends are replayed on the next link; if a replay is in progress, this one is appended to it. */
+    private void sendLater(UnconfirmedSendOrCommit sent) {
+        if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
+            toReplay.add(sent);
+        }
+    }
+
+    /** Writes a message of a local transaction or an XA branch. */
+    public void writeTransacted(EncodedMessageSlice message, long sequence) {
+        creditBytes -= message.length();
+        writer.send(context.number(), true, sequence, message, false);
+    }
+
+    public boolean hasCredit() {
+        return creditBytes > 0;
+    }
+
+    /** Sends the commit and returns its sequence. */
+    public long commit(SessionConsumerSet consumers) {
+        consumers.acknowledgeDelivered();
+        UnconfirmedSendOrCommit.Commit commit = log.addCommit(consumers.sendAcknowledgements());
+        write(commit, true);
+        return commit.settledBy();
+    }
+
+    /** Acknowledges a single delivery as a commit, and returns its sequence. */
+    public long commit(ClientConsumer consumer, long deliveryId) {
+        UnconfirmedSendOrCommit.Commit commit = log.addCommit(List.of(new AckRange(consumer, deliveryId, deliveryId)));
+        write(commit, true);
+        return commit.settledBy();
+    }
+
+    /** Blocks until the outcome is known. Returns the rejection, to one caller only, or null on success. */
+    public ClientErrorCodeAndText awaitOutcome(long sequence, String what) throws JMSException {
+        if (!log.isSettled(sequence)) {
+            context.monitor().await(() -> log.isSettled(sequence), context.outcomeWait(what));
+        }
+        return log.takeRejection(sequence);
+    }
+
+    public void addCredit(long bytes) {
+        creditBytes += bytes;
+    }
+
+    public void setCredit(long bytes) {
+        creditBytes = bytes;
+        windowBytes = bytes;
+    }
+
+    /** Called when the link is lost. */
+    public void onLost() {
+        creditBytes = 0;
+        isRejectionAnnounced = false;
+        knownDestinations.clear();
+        offlineBufferBytes = windowBytes - log.unconfirmedBytes();
+    }
+
+    public void prepareReplay() {
+        toReplay = log.snapshot();
+    }
+
+    /** Resends as much as the credit allows; returns whether the replay is complete. */
+    public boolean replay() {
+        for (UnconfirmedSendOrCommit next = toReplay.peek(); next != null; next = toReplay.peek()) {
+            // A commit is resent even if it is settled: a voided one has an outcome here, but the broker has not seen
+            // it.
+            boolean isNeeded = next instanceof UnconfirmedSendOrCommit.Commit || !log.isSettled(next.settledBy());
+            if (isNeeded && next instanceof UnconfirmedSendOrCommit.Message && creditBytes <= 0) {
+                return false;
+            }
+            toReplay.poll();
+            if (isNeeded) {
+                write(next, false);
+            }
+        }
+        return true;
+    }
+
+    private void write(UnconfirmedSendOrCommit sent, boolean isAwaited) {
+        if (sent instanceof UnconfirmedSendOrCommit.Message message) {
+            EncodedMessageSlice bytes = message.piece().bytes();
+            creditBytes -= bytes.length();
+            writer.send(context.number(), message.isTransacted(), message.sequence(), bytes, isAwaited);
+        } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
+            OutgoingFrame frame = SessionRequestEncoder.commit(
+                    context.number(), commit.settledBy(), commit.sendCount(), commit.ranges());
+            if (isAwaited) {
+                writer.writeAwaited(frame);
+            } else {
+                writer.write(frame);
+            }
+        }
+    }
+}

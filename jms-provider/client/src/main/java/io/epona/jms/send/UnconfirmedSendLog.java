@@ -1,0 +1,214 @@
+package io.epona.jms.send;
+
+import io.epona.jms.receive.AckRange;
+import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.protocol.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The sends and commits of a session that the broker has not settled, in order. Persistent sends and commits each take
+ * the session's next sequence; transacted sends are settled by their commit. Guarded by the session lock.
+ */
+public final class UnconfirmedSendLog {
+    /** The rollback cause when a resumed broker rejects a delivery that the transaction consumed. */
+    static final ClientErrorCodeAndText TAKEN_BY_OTHERS = new ClientErrorCodeAndText(
+            ErrorCode.TRANSACTION_ROLLED_BACK,
+            "a message of the transaction went to another consumer while the connection was lost");
+
+    /** The rollback cause when the transaction's messages were too large to keep for replay. */
+    static final ClientErrorCodeAndText LOST = new ClientErrorCodeAndText(
+            ErrorCode.TRANSACTION_ROLLED_BACK,
+            "the connection was lost during a transaction of more than transactionReplayBytes");
+
+    private final ArrayDeque<UnconfirmedSendOrCommit> unsettled = new ArrayDeque<>();
+    private final ResendBufferArena chunks = new ResendBufferArena();
+    private final Map<Long, ClientErrorCodeAndText> rejections = new HashMap<>();
+    private long nextSequence = 1;
+    /** All sequences up to this one are confirmed, apart from those rejected. */
+    private long settledTo;
+
+    private final long replayLimit;
+    /** The number of messages in the current transaction. Either all of them are kept or none. */
+    private int transactionCount;
+
+    private long transactionLength;
+    private int keptCount;
+
+    /** @param replayLimit the most bytes of a transaction to keep; nothing is kept of a larger one */
+    UnconfirmedSendLog(long replayLimit) {
+        this.replayLimit = replayLimit;
+    }
+
+    /** Keeps a non-transacted message until it is confirmed. */
+    UnconfirmedSendOrCommit.Message addSend(EncodedMessageSlice message) {
+        long sequence = nextSequence++;
+        return add(new UnconfirmedSendOrCommit.Message(sequence, sequence, false, chunks.copyOf(message)));
+    }
+
+    /**
+     * Adds a message to the current transaction, and keeps it unless the transaction exceeds the replay limit.
+     *
+     * @return its index in the transaction, starting at 1
+     */
+    int addTransacted(EncodedMessageSlice message) {
+        boolean isKept = canKeep(message);
+        transactionCount++;
+        transactionLength += message.length();
+        if (isKept) {
+            add(new UnconfirmedSendOrCommit.Message(nextSequence, transactionCount, true, chunks.copyOf(message)));
+            keptCount++;
+        } else {
+            releaseKept();
+        }
+        return transactionCount;
+    }
+
+    /** Whether the current transaction could still be replayed with this message added. */
+    boolean canKeep(EncodedMessageSlice message) {
+        return isTransactionKept() && transactionLength + message.length() <= replayLimit;
+    }
+
+    /** The most recent entry; the log must not be empty. */
+    UnconfirmedSendOrCommit last() {
+        return unsettled.getLast();
+    }
+
+    /** The total size of the unconfirmed non-transacted messages. */
+    long unconfirmedBytes() {
+        long bytes = 0;
+        for (UnconfirmedSendOrCommit sent : unsettled) {
+            if (sent instanceof UnconfirmedSendOrCommit.Message message && !message.isTransacted()) {
+                bytes += message.piece().length();
+            }
+        }
+        return bytes;
+    }
+
+    /** Whether the current transaction can be replayed. */
+    boolean isTransactionKept() {
+        return keptCount == transactionCount;
+    }
+
+    private void releaseKept() {
+        for (; keptCount > 0; keptCount--) {
+            release(unsettled.pollLast());
+        }
+    }
+
+    UnconfirmedSendOrCommit.Commit addCommit(List<AckRange> ranges) {
+        UnconfirmedSendOrCommit.Commit commit = add(new UnconfirmedSendOrCommit.Commit(nextSequence++, transactionCount, ranges));
+        beginTransaction();
+        return commit;
+    }
+
+    private <T extends UnconfirmedSendOrCommit> T add(T sent) {
+        unsettled.add(sent);
+        return sent;
+    }
+
+    /** The broker has confirmed everything up to this sequence that it has not rejected. */
+    public void confirmTo(long sequence) {
+        settledTo = Math.max(settledTo, sequence);
+        while (!unsettled.isEmpty() && unsettled.peek().settledBy() <= settledTo) {
+            release(unsettled.poll());
+        }
+    }
+
+    /** Ignores the rejection of an already settled sequence, which a resume may repeat. */
+    public void reject(long sequence, ClientErrorCodeAndText reason) {
+        boolean isNews = false;
+        for (Iterator<UnconfirmedSendOrCommit> each = unsettled.iterator(); each.hasNext(); ) {
+            UnconfirmedSendOrCommit sent = each.next();
+            if (sent.settledBy() == sequence) {
+                isNews = true;
+                each.remove();
+                if (sent instanceof UnconfirmedSendOrCommit.Message message) {
+                    chunks.release(message.piece());
+                }
+            }
+        }
+        if (isNews) {
+            rejections.put(sequence, reason);
+        }
+    }
+
+    private void release(UnconfirmedSendOrCommit sent) {
+        if (sent instanceof UnconfirmedSendOrCommit.Message message) {
+            chunks.release(message.piece());
+        } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
+            commit.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
+        }
+    }
+
+    /** Forgets the sends of the current transaction. */
+    void dropTransaction() {
+        releaseKept();
+        beginTransaction();
+    }
+
+    private void beginTransaction() {
+        transactionCount = 0;
+        transactionLength = 0;
+        keptCount = 0;
+    }
+
+    /** Returns a new list of the unsettled commits. */
+    List<UnconfirmedSendOrCommit.Commit> commits() {
+        List<UnconfirmedSendOrCommit.Commit> commits = new ArrayList<>();
+        for (UnconfirmedSendOrCommit sent : unsettled) {
+            if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
+                commits.add(commit);
+            }
+        }
+        return commits;
+    }
+
+    /**
+     * Replaces a commit that can no longer succeed, and its sends, with an empty commit of the same sequence, so that
+     * the sequences have no gap. The application sees a rollback.
+     */
+    void voidCommit(UnconfirmedSendOrCommit.Commit commit) {
+        List<UnconfirmedSendOrCommit> kept = new ArrayList<>();
+        for (UnconfirmedSendOrCommit sent : unsettled) {
+            if (sent == commit) {
+                kept.add(new UnconfirmedSendOrCommit.Commit(commit.settledBy(), 0, List.of()));
+            } else if (sent.settledBy() == commit.settledBy()) {
+                release(sent);
+            } else {
+                kept.add(sent);
+            }
+        }
+        unsettled.clear();
+        unsettled.addAll(kept);
+        rejections.put(commit.settledBy(), TAKEN_BY_OTHERS);
+    }
+
+    public boolean isSettled(long sequence) {
+        return sequence <= settledTo || rejections.containsKey(sequence);
+    }
+
+    /** Returns and forgets the reason why this sequence was rejected; null if it was not. */
+    public ClientErrorCodeAndText takeRejection(long sequence) {
+        return rejections.isEmpty() ? null : rejections.remove(sequence);
+    }
+
+    /** Returns the entries to resend, oldest first. */
+    ArrayDeque<UnconfirmedSendOrCommit> snapshot() {
+        return new ArrayDeque<>(unsettled);
+    }
+
+    boolean isEmpty() {
+        return unsettled.isEmpty();
+    }
+
+    /** Number of sends in the current transaction. */
+    int transactionCount() {
+        return transactionCount;
+    }
+}

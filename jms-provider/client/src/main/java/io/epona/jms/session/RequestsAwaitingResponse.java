@@ -1,0 +1,173 @@
+package io.epona.jms.session;
+
+import jakarta.jms.JMSException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
+
+/** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
+public final class RequestsAwaitingResponse {
+    private final ClientSessionContext context;
+    private final IntSupplier numbers;
+    private final Map<Integer, Request> open = new LinkedHashMap<>();
+    private boolean isSealed;
+    /** Null unless the session is closed by a request of its own. */
+    private Request close;
+
+    /** @param numbers supplies request numbers that are unique within the connection */
+    public RequestsAwaitingResponse(ClientSessionContext context, IntSupplier numbers) {
+        this.context = context;
+        this.numbers = numbers;
+    }
+
+    /** A request and, once it has arrived, its result. */
+    public static final class Request {
+        private final int number;
+        private final OutgoingFrame frame;
+        private final Runnable onAnswer;
+        private int writeCount;
+        private boolean isComplete;
+        private ClientErrorCodeAndText rejection;
+
+        private Request(int number, OutgoingFrame frame, Runnable onAnswer) {
+            this.number = number;
+            this.frame = frame;
+            this.onAnswer = onAnswer;
+        }
+
+        public int number() {
+            return number;
+        }
+
+        public boolean isComplete() {
+            return isComplete;
+        }
+
+        /** Null if the request succeeded or is still pending. */
+        public ClientErrorCodeAndText rejection() {
+            return rejection;
+        }
+
+        public void throwIfRejected() throws JMSException {
+            if (rejection != null) {
+                throw rejection.toException();
+            }
+        }
+
+        /**
+         * Whether it was sent more than once, so that a broker that has already executed it may reject the repetition.
+         */
+        public boolean isRepeated() {
+            return writeCount > 1;
+        }
+
+        private void write(ClientFrameWriter writer, boolean isAwaited) {
+            writeCount++;
+            if (isAwaited) {
+                writer.writeAwaited(frame);
+            } else {
+                writer.write(frame);
+            }
+        }
+    }
+
+    /** Registers a request whose frame the caller writes. The callback runs with the session lock held. */
+    public Request addFrameless(Runnable onAnswer) {
+        return add(number -> null, onAnswer);
+    }
+
+    private Request add(IntFunction<OutgoingFrame> frame, Runnable onAnswer) {
+        int number = numbers.getAsInt();
+        Request request = new Request(number, frame.apply(number), onAnswer);
+        open.put(number, request);
+        return request;
+    }
+
+    /** Sends a request now or, while disconnected, once the session is reopened. */
+    public Request begin(IntFunction<OutgoingFrame> frame, Runnable onAnswer) {
+        return begin(frame, onAnswer, false);
+    }
+
+    /** Like {@link #begin}, for a caller that awaits the response next. */
+    public Request beginAwaited(IntFunction<OutgoingFrame> frame) {
+        return begin(frame, () -> {}, true);
+    }
+
+    private Request begin(IntFunction<OutgoingFrame> frame, Runnable onAnswer, boolean isAwaited) {
+        assert context.monitor().isHeld();
+        if (isSealed) {
+            return new Request(0, null, onAnswer);
+        }
+        Request request = add(frame, onAnswer);
+        if (context.phase().isLinked()) {
+            request.write(context.writer(), isAwaited);
+        }
+        return request;
+    }
+
+    /**
+     * Marks the session's last request as begun. Later requests are neither sent nor answered, because the broker treats a
+     * frame for a closed session as a protocol violation. Their callers are released when the monitor is closed.
+     *
+     * @param closeRequest null if the close of the connection closes the session
+     */
+    public void seal(Request closeRequest) {
+        assert context.monitor().isHeld();
+        isSealed = true;
+        close = closeRequest;
+    }
+
+    /** Whether the broker may have closed the session already. */
+    public boolean isCloseSent() {
+        return close != null && close.writeCount > 0;
+    }
+
+    public boolean isSealed() {
+        return isSealed;
+    }
+
+    /** Sends a request and blocks until the response arrives. */
+    public Request call(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
+        Request request = beginAwaited(frame);
+        await(request, what);
+        return request;
+    }
+
+    /** Blocks until the request has succeeded or was rejected. */
+    public void await(Request request, String what) throws JMSException {
+        context.monitor().await(request::isComplete, context.responseWait(what));
+    }
+
+    /** Like {@link #await}, but ignores interrupts. */
+    public void awaitUninterruptibly(Request request, String what) throws JMSException {
+        context.monitor().awaitUninterruptibly(request::isComplete, context.responseWait(what));
+    }
+
+    /** Completes a request. A response to a request that is no longer pending is ignored. */
+    public void complete(int number, ClientErrorCodeAndText refusal) {
+        assert context.monitor().isHeld();
+        Request request = open.remove(number);
+        if (request != null) {
+            request.isComplete = true;
+            request.rejection = refusal;
+            request.onAnswer.run();
+            context.monitor().signalResponse();
+        }
+    }
+
+    /** Whether the request is pending. */
+    public boolean isPending(int number) {
+        return open.containsKey(number);
+    }
+
+    /** Resends the pending requests on a new link, oldest first. */
+    public void replay() {
+        for (Request request : List.copyOf(open.values())) {
+            if (request.frame != null) {
+                request.write(context.writer(), false);
+            }
+        }
+    }
+}

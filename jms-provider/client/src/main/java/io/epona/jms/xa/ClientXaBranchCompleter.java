@@ -1,0 +1,145 @@
+package io.epona.jms.xa;
+
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.wire.BranchVerb;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares or completes an XA branch for all sessions that took part in it, since the transaction manager calls only
+ * one of them. Holds one session's lock at a time. Methods block like those of {@link SessionXaBranches}.
+ */
+final class ClientXaBranchCompleter {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientXaBranchCompleter.class);
+    /** How often the broker may find the branch incomplete, which happens while sessions are still resuming. */
+    private static final int MAX_ATTEMPTS = 5;
+
+    private final XaParticipantRegistry shared;
+    private final SessionXaBranches requester;
+    private final BranchXid xid;
+    private final List<SessionXaBranches> participants;
+
+    /** @param own the session that the transaction manager called */
+    ClientXaBranchCompleter(SessionXaBranches own, XaParticipantRegistry shared, BranchXid xid) {
+        this.shared = shared;
+        this.xid = xid;
+        this.participants = shared.of(xid);
+        // The other sessions have their own connections, which may still work.
+        this.requester = own.hasFailed() && !participants.isEmpty() ? participants.get(0) : own;
+    }
+
+    /** Returns {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}. */
+    int run(BranchVerb verb) throws JMSException, XAException {
+        XaResponse answer =
+                switch (verb) {
+                    case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
+                    case ROLLBACK -> rollBack();
+                    default -> requester.requests().request(verb, xid, 0);
+                };
+        boolean isPrepared = verb == BranchVerb.PREPARE && answer.code() == XAResource.XA_OK;
+        boolean isCommittedBefore = answer.code() == XAException.XA_HEURCOM;
+        boolean isUndone =
+                !isCommittedBefore && (verb == BranchVerb.ROLLBACK || answer.code() >= XAException.XA_RBBASE);
+        if (isPrepared || isOver(answer.code())) {
+            boolean isCommitted = isCommittedBefore || !isPrepared && !isUndone && answer.isSuccess();
+            for (SessionXaBranches each : participants) {
+                each.settle(xid, isCommitted);
+            }
+        }
+        if (!isPrepared && isOver(answer.code())) {
+            shared.remove(xid);
+            for (SessionXaBranches each : participants) {
+                notifyCompleted(each, isUndone);
+            }
+        }
+        answer.check();
+        return answer.code();
+    }
+
+    /** Whether the response leaves the sessions nothing more to do for the branch. */
+    private static boolean isOver(int code) {
+        return code >= 0 && code != XAException.XA_RETRY || code == XAException.XAER_NOTA;
+    }
+
+    /** Notifies a session. A failure here is only logged, since it does not change the branch's outcome. */
+    private static void notifyCompleted(SessionXaBranches participants, boolean isUndone) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            participants.onCompleted(isUndone);
+        } catch (JMSException e) {
+            LOG.warn(
+                    "session cleanup failed after XA branch completed: session={}",
+                    participants.context().number(),
+                    e);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private XaResponse requestWithParts(BranchVerb verb) throws JMSException {
+        for (int attempt = 1; ; attempt++) {
+            int parts = 0;
+            boolean isBehind = false;
+            for (SessionXaBranches each : participants) {
+                // On a shared socket, frame order saves a round trip. That does not hold after an outage.
+                parts += each.awaitParts(xid, attempt == 1 ? requester.context() : null);
+                isBehind |= attempt == 1 && each.ends().hasOpen();
+            }
+            // The broker may still have the parts of failed sessions, unless it was restarted.
+            int lostParts = shared.lostParts(xid);
+            XaResponse answer = requester.requests().request(verb, xid, parts + lostParts);
+            boolean isIncomplete = answer.code() == XAException.XA_RETRY
+                    || parts > 0 && answer.code() == XAException.XAER_NOTA
+                    || isBehind && answer.code() == XAException.XAER_PROTO;
+            if (!isIncomplete) {
+                return answer;
+            } else if (attempt == MAX_ATTEMPTS) {
+                requester.requests().request(BranchVerb.ROLLBACK, xid, 0);
+                int code = lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK;
+                return XaResponse.rolledBack(code, "branch could not be completed: " + answer.text());
+            }
+        }
+    }
+
+    private XaResponse rollBack() throws JMSException, XAException {
+        for (SessionXaBranches each : participants) {
+            if (each.ends().hasOpen()) {
+                each.awaitParts(xid, null);
+            }
+        }
+        // A replaying session sends the rollback itself, after its replay, so the replay cannot restart the branch.
+        List<SessionXaBranches> speakers = new ArrayList<>();
+        for (SessionXaBranches each : participants) {
+            if (each.dropForRollback(xid)) {
+                speakers.add(each);
+            }
+        }
+        XaResponse answer = null;
+        for (SessionXaBranches each : speakers.isEmpty() ? List.of(requester) : speakers) {
+            answer = each.requests().request(BranchVerb.ROLLBACK, xid, 0);
+        }
+        return answer.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome() : answer;
+    }
+
+    /**
+     * The broker no longer knows the branch. So it was rolled back, unless a one-phase commit succeeded and its
+     * response was lost. A broker that remembers that commit confirms it when the commit is repeated, which cannot
+     * commit anything now.
+     */
+    private XaResponse queryOutcome() throws JMSException {
+        boolean isCommitted =
+                requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;
+        boolean isCommittedInVain = isCommitted
+                && requester.requests().request(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
+        return isCommitted && !isCommittedInVain
+                ? new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid)
+                : new XaResponse(XAResource.XA_OK, "");
+    }
+}

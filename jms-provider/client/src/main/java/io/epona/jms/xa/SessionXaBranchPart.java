@@ -1,0 +1,127 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.receive.AckRange;
+import io.epona.jms.receive.DeliveryLostInOutage;
+import io.epona.jms.send.ResendBufferArena;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The work of one session on an XA branch between a start and the matching end. It is kept for replay after a reconnect
+ * until the branch is prepared or completed. Guarded by the session lock.
+ */
+final class SessionXaBranchPart {
+    private final BranchXid xid;
+    private final int number;
+    private final BranchStart kind;
+    private final long timeoutMs;
+    private final RequestsAwaitingResponse.Request startRequest;
+    private final List<ResendBufferArena.MessageCopy> sends = new ArrayList<>();
+    private int sendCount;
+    private long sendLength;
+    private List<AckRange> ranges = List.of();
+    private BranchEnd end;
+    private RequestsAwaitingResponse.Request endRequest;
+    /** The link to which the end was written, which matters for an early end; null if unknown. */
+    private FrameLink endLink;
+
+    private boolean isRollbackOnly;
+
+    SessionXaBranchPart(
+            BranchXid xid, int number, BranchStart kind, long timeoutMs, RequestsAwaitingResponse.Request startRequest) {
+        this.xid = xid;
+        this.number = number;
+        this.kind = kind;
+        this.timeoutMs = timeoutMs;
+        this.startRequest = startRequest;
+    }
+
+    BranchXid xid() {
+        return xid;
+    }
+
+    int number() {
+        return number;
+    }
+
+    long timeoutMs() {
+        return timeoutMs;
+    }
+
+    RequestsAwaitingResponse.Request startRequest() {
+        return startRequest;
+    }
+
+    /** The start kind to send: the requested one until the broker has responded, then REPLAY. */
+    BranchStart kind() {
+        return startRequest.isComplete() ? BranchStart.REPLAY : kind;
+    }
+
+    /** All sends of this part, or none if they exceed the replay limit. */
+    List<ResendBufferArena.MessageCopy> sends() {
+        return sends;
+    }
+
+    /** Whether the part's messages, plus one of this size, fit the replay limit. */
+    boolean canKeep(int length, long replayLimit) {
+        return sendLength + length <= replayLimit;
+    }
+
+    void countSend(int length) {
+        sendCount++;
+        sendLength += length;
+    }
+
+    int sendCount() {
+        return sendCount;
+    }
+
+    /** The consumed deliveries; empty until the part has ended. */
+    List<AckRange> ranges() {
+        return ranges;
+    }
+
+    BranchEnd end() {
+        return end;
+    }
+
+    RequestsAwaitingResponse.Request endRequest() {
+        return endRequest;
+    }
+
+    void endWith(BranchEnd newEnd, List<AckRange> consumed, RequestsAwaitingResponse.Request request) {
+        end = newEnd;
+        ranges = consumed;
+        endRequest = request;
+    }
+
+    FrameLink endLink() {
+        return endLink;
+    }
+
+    void setEndLink(FrameLink link) {
+        endLink = link;
+    }
+
+    boolean hasEnded() {
+        return endRequest != null;
+    }
+
+    /** Whether the part is rollback-only, because a message that it consumed went to another consumer. */
+    boolean isRollbackOnly() {
+        return isRollbackOnly;
+    }
+
+    void markRollbackOnly() {
+        isRollbackOnly = true;
+    }
+
+    boolean consumed(DeliveryLostInOutage delivery) {
+        return ranges.stream().anyMatch(delivery::isIn);
+    }
+}

@@ -1,0 +1,122 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.receive.DeliveryLostInOutage;
+import io.epona.jms.send.ResendBufferArena;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.SessionOpeningPhase;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.UriOption;
+
+/**
+ * The XA work of a session that is not yet prepared: the current part and the ended ones, with their sends. It is kept
+ * so that it can be replayed after a reconnect. Guarded by the session lock.
+ */
+public final class UnpreparedXaWork {
+    private final ClientSessionContext context;
+    private final SendFlowControlWindow sends;
+    private final EndedXaBranchParts ended;
+    private final XaBranchResender replay;
+    /** The most message bytes per part that are kept for replay. */
+    private final long replayLimit;
+
+    private final ResendBufferArena chunks = new ResendBufferArena();
+    private SessionXaBranchPart current;
+
+    UnpreparedXaWork(ClientSessionContext context, SendFlowControlWindow sends, EndedXaBranchParts ended) {
+        this.context = context;
+        this.sends = sends;
+        this.ended = ended;
+        this.replay = new XaBranchResender(context, sends);
+        this.replayLimit = context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES);
+    }
+
+    /** Null while the session is not associated with a branch. */
+    SessionXaBranchPart current() {
+        return current;
+    }
+
+    void setCurrent(SessionXaBranchPart part) {
+        current = part;
+    }
+
+    /** Whether the session is associated with a branch. Lock held. */
+    public boolean isActive() {
+        assert context.monitor().isHeld();
+        return current != null && current.startRequest().isComplete();
+    }
+
+    /** Whether one more message, in a branch or not, can be buffered while disconnected. Lock held. */
+    public boolean canKeep(EncodedMessageSlice message, boolean isTransacted) {
+        return isActive() ? current.canKeep(message.length(), replayLimit) : sends.canKeep(message, isTransacted);
+    }
+
+    /**
+     * Sends a message in the branch, and keeps it for replay unless the limit is exceeded. Lock held; the caller has
+     * checked that there is credit or buffer space.
+     */
+    public void send(EncodedMessageSlice message) {
+        assert context.monitor().isHeld();
+        boolean isKept = current.canKeep(message.length(), replayLimit);
+        current.countSend(message.length());
+        if (isKept) {
+            current.sends().add(chunks.copyOf(message));
+        } else {
+            current.sends().forEach(chunks::release);
+            current.sends().clear();
+        }
+        if (context.phase().isLinked()) {
+            sends.writeTransacted(message, current.sendCount());
+        } else if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
+            replay.addLastSend(current);
+        }
+    }
+
+    /** Schedules the end of a part behind the replay that is in progress. */
+    void addEndToReplay(SessionXaBranchPart part) {
+        replay.addEnd(part);
+    }
+
+    void drop(BranchXid xid) {
+        ended.drop(xid, chunks);
+    }
+
+    // Called while the session is reopened on a new link; lock held
+
+    /**
+     * Called when a message that the application has received went to another consumer.
+     *
+     * @return whether the delivery belonged to a branch
+     */
+    public boolean onRefused(DeliveryLostInOutage delivery) {
+        for (SessionXaBranchPart part : ended) {
+            if (part.consumed(delivery)) {
+                part.markRollbackOnly();
+                return true;
+            }
+        }
+        boolean isOfCurrent = current != null && !delivery.wasAcknowledged();
+        if (isOfCurrent) {
+            current.markRollbackOnly();
+        }
+        return isOfCurrent;
+    }
+
+    public void onLost() {
+        ended.onLinkLost();
+    }
+
+    public void prepareReplay() {
+        replay.clear();
+        ended.forEach(replay::add);
+        if (current != null) {
+            replay.add(current);
+        }
+    }
+
+    /** Resends as much as the credit allows; returns whether the replay is complete. */
+    public boolean replay() {
+        return replay.proceed();
+    }
+}

@@ -1,0 +1,70 @@
+package io.epona.jms.xa;
+
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.wire.BranchEnd;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks the XA end requests of a session. An early end is not awaited, because the response to the prepare or commit
+ * reports the same errors. Guarded by the session lock, except {@link #hasOpen}.
+ */
+final class XaEndRequestTracker {
+    private final ClientSessionContext context;
+    private final RequestsAwaitingResponse requests;
+    private final boolean areEarly;
+    /** The request numbers of unanswered early ends. */
+    private final Set<Integer> open = ConcurrentHashMap.newKeySet();
+
+    XaEndRequestTracker(ClientSessionContext context, RequestsAwaitingResponse requests) {
+        this.context = context;
+        this.requests = requests;
+        this.areEarly = context.uri().option(UriOption.EARLY_BRANCH_ENDS) == 1;
+    }
+
+    /** Whether an end of this kind need not wait for its response. */
+    boolean isEarly(BranchEnd kind) {
+        return areEarly && kind == BranchEnd.SUCCESS && !context.monitor().isFailedOrClosed();
+    }
+
+    /** Registers an end request; the caller writes its frame. */
+    RequestsAwaitingResponse.Request begin(boolean isEarly) {
+        if (!isEarly) {
+            return requests.addFrameless(() -> {});
+        }
+        int[] number = new int[1];
+        RequestsAwaitingResponse.Request request = requests.addFrameless(() -> open.remove(number[0]));
+        number[0] = request.number();
+        open.add(number[0]);
+        return request;
+    }
+
+    boolean isOpen(int request) {
+        return open.contains(request);
+    }
+
+    /** Whether an early end is unanswered, so that the broker may still consider a part active. Any thread. */
+    boolean hasOpen() {
+        return !open.isEmpty();
+    }
+
+    /**
+     * Whether the broker has the parts, or will receive them before another session's next frame.
+     *
+     * @param requester that other session, null for none
+     */
+    boolean haveReachedBroker(List<SessionXaBranchPart> parts, ClientSessionContext requester) {
+        return parts.stream().allMatch(part -> hasReachedBroker(part, requester));
+    }
+
+    private boolean hasReachedBroker(SessionXaBranchPart part, ClientSessionContext requester) {
+        boolean isAnswered = !isOpen(part.endRequest().number());
+        return isAnswered
+                || requester != null
+                        && (requester.writer() == context.writer()
+                                || requester.writer().isOrderedAfter(part.endLink()));
+    }
+}

@@ -1,0 +1,41 @@
+package io.epona.demo;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Sends persistent messages to several destinations in turn, and waits for each to be confirmed. */
+final class DemoBlockingProducer implements DemoWorkerThread.Job {
+    private final DemoWorkerContext load;
+    private final List<DemoSentMessages> streams;
+
+    DemoBlockingProducer(DemoWorkerContext load, List<DemoSentMessages> streams) {
+        this.load = load;
+        this.streams = streams;
+    }
+
+    @Override
+    public void run(BooleanSupplier isRunning) throws JMSException {
+        try (Connection connection = load.factory().createConnection();
+                Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+                MessageProducer producer = session.createProducer(null)) {
+            DemoSendPacer pace = new DemoSendPacer(load.intervalNs());
+            for (int i = 0; isRunning.getAsBoolean(); i = (i + 1) % streams.size()) {
+                send(session, producer, streams.get(i), pace.awaitNext(isRunning));
+            }
+        }
+    }
+
+    private void send(Session session, MessageProducer producer, DemoSentMessages stream, long dueNs) throws JMSException {
+        int sequence = stream.next();
+        // If this throws, the outcome stays unknown.
+        producer.send(
+                DemoWorkerContext.destination(session, stream.destination()),
+                load.message(session, stream, sequence, System.nanoTime()));
+        stream.settle(sequence, DemoSendOutcome.CONFIRMED);
+        load.confirmedSend(dueNs);
+    }
+}

@@ -1,0 +1,59 @@
+package io.epona.demo;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
+import java.util.function.BooleanSupplier;
+
+/** Receives from a queue in transactions, and rolls one of them back now and then. */
+final class DemoTransactedConsumer implements DemoWorkerThread.Job {
+    private final DemoWorkerContext load;
+    private final String destination;
+    private final DemoReceivedMessages log;
+    private int transactionCount;
+
+    DemoTransactedConsumer(DemoWorkerContext load, String destination) {
+        this.load = load;
+        this.destination = destination;
+        log = load.ledger().log(destination, destination);
+    }
+
+    @Override
+    public void run(BooleanSupplier isRunning) throws JMSException {
+        try (Connection connection = load.factory().createConnection();
+                Session session = connection.createSession(Session.SESSION_TRANSACTED);
+                MessageConsumer consumer = session.createConsumer(DemoWorkerContext.destination(session, destination))) {
+            connection.start();
+            while (isRunning.getAsBoolean()) {
+                Message message = consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS);
+                if (message != null) {
+                    load.delivered(log, message);
+                }
+                if (log.openCount() == load.batch() || message == null && log.openCount() > 0) {
+                    end(session);
+                }
+            }
+            session.rollback();
+            log.settle(DemoDeliveryOutcome.RETURNED);
+        } finally {
+            log.settle(DemoDeliveryOutcome.UNKNOWN);
+        }
+    }
+
+    private void end(Session session) throws JMSException {
+        if (++transactionCount % DemoWorkerContext.ROLLBACK_INTERVAL == 0) {
+            session.rollback();
+            log.settle(DemoDeliveryOutcome.RETURNED);
+            return;
+        }
+        try {
+            session.commit();
+            log.settle(DemoDeliveryOutcome.CONSUMED);
+        } catch (TransactionRolledBackException e) {
+            log.settle(DemoDeliveryOutcome.RETURNED);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.epona.protocol.transport;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One end of a link within the JVM: written frames are passed to the other end's event loop. Frames are not validated,
+ * because both ends are this library.
+ */
+final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backlog {
+    private static final Logger LOGGER = LoggerFactory.getLogger(InJvmFrameLink.class);
+    private static final long HIGH_WATER_MARK = 1024 * 1024;
+    private static final long LOW_WATER_MARK = 512 * 1024;
+
+    private final String name;
+    private final EventLoop loop;
+    private final NioBuffer view = new NioBuffer();
+    private final ArrayDeque<ByteBuf> held = new ArrayDeque<>();
+    /** Bytes written by this end that the peer has not read yet. */
+    private final AtomicLong unreadBytes = new AtomicLong();
+
+    /** Null for none. */
+    private OutboundFrameMemoryBudget budget;
+
+    private long writtenBytes;
+    private InJvmFrameLink peer;
+    private FrameListener listener;
+    private boolean isReading = true;
+    private volatile long lastReadNs = System.nanoTime();
+    private boolean isClosed;
+
+    private InJvmFrameLink(String name, EventLoop loop) {
+        this.name = name;
+        this.loop = loop;
+    }
+
+    /** Creates both ends of a link. Each gets its listener on its own event loop before any frame can arrive. */
+    static void connect(String name, Transports.Endpoint accepting, Transports.Endpoint connecting) {
+        InJvmFrameLink server = new InJvmFrameLink(name, accepting.loop());
+        InJvmFrameLink client = new InJvmFrameLink(name, connecting.loop());
+        server.peer = client;
+        client.peer = server;
+        server.loop.execute(() -> {
+            if (accepting.budgets() != null) {
+                server.budget = accepting.budgets().outbound();
+                server.budget.add(server);
+            }
+            server.listener = accepting.listeners().apply(server);
+            if (!Transports.execute(
+                    client.loop, () -> client.listener = connecting.listeners().apply(client))) {
+                server.end();
+            }
+        });
+    }
+
+    @Override
+    public void write(ByteBuf frames) {
+        writtenBytes += frames.readableBytes();
+        unreadBytes.addAndGet(frames.readableBytes());
+        if (!Transports.execute(peer.loop, () -> peer.receive(frames))) {
+            // The other side shut its event loop down without closing the link, as a stopped broker does.
+            frames.release();
+            loop.execute(this::end);
+        }
+    }
+
+    @Override
+    public boolean tryWriteDirectly(ByteBuf frames) {
+        return false;
+    }
+
+    private void receive(ByteBuf frames) {
+        lastReadNs = System.nanoTime();
+        if (isClosed) {
+            frames.release();
+        } else if (isReading) {
+            deliver(frames);
+            listener.onFramesEnd();
+        } else {
+            held.add(frames);
+        }
+    }
+
+    private void deliver(ByteBuf frames) {
+        int length = frames.readableBytes();
+        try {
+            while (!isClosed && frames.isReadable()) {
+                int start = frames.readerIndex();
+                int frameLength = frames.getIntLE(start);
+                ByteBuffer memory = frames.internalNioBuffer(start + Protocol.LENGTH_PREFIX, frameLength);
+                view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), frameLength);
+                listener.onFrame(view, 0, frameLength);
+                frames.readerIndex(start + Protocol.LENGTH_PREFIX + frameLength);
+            }
+        } finally {
+            frames.release();
+            peer.onRead(length);
+        }
+    }
+
+    private void onRead(int length) {
+        long after = unreadBytes.addAndGet(-length);
+        if (after <= LOW_WATER_MARK && after + length > LOW_WATER_MARK) {
+            // If the loop has ended, nobody waits to write.
+            Transports.execute(loop, this::notifyWritable);
+        }
+    }
+
+    private void notifyWritable() {
+        if (!isClosed) {
+            listener.onWritabilityChanged();
+        }
+    }
+
+    @Override
+    public boolean isWritable() {
+        return unreadBytes.get() < HIGH_WATER_MARK;
+    }
+
+    @Override
+    public void setReading(boolean isReading) {
+        this.isReading = isReading;
+        if (isReading && !held.isEmpty()) {
+            loop.execute(this::deliverHeld);
+        }
+    }
+
+    private void deliverHeld() {
+        while (isReading && !held.isEmpty()) {
+            receive(held.poll());
+        }
+    }
+
+    @Override
+    public void setMaxFrameLength(int length) {
+        // Frames come from this library, which keeps to the limits when it writes.
+    }
+
+    @Override
+    public void close() {
+        for (InJvmFrameLink side : List.of(peer, this)) {
+            if (!Transports.execute(side.loop, side::end)) {
+                // That side's event loop has ended, and with it everything on it.
+                side.unreadBytes.set(0);
+            }
+        }
+    }
+
+    private void end() {
+        if (!isClosed) {
+            isClosed = true;
+            if (budget != null) {
+                budget.remove(this);
+            }
+            for (ByteBuf frames = held.poll(); frames != null; frames = held.poll()) {
+                frames.release();
+            }
+            listener.onClosed();
+        }
+    }
+
+    @Override
+    public long heldBytes() {
+        return unreadBytes.get();
+    }
+
+    @Override
+    public long sentMark() {
+        return writtenBytes - unreadBytes.get();
+    }
+
+    @Override
+    public void evict(String reason) {
+        LOGGER.warn("link closed: peer={} reason={}", remoteAddress(), reason);
+        close();
+    }
+
+    @Override
+    public long lastReadNs() {
+        return lastReadNs;
+    }
+
+    @Override
+    public String remoteAddress() {
+        return "vm://" + name;
+    }
+}

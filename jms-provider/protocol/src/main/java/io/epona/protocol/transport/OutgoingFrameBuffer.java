@@ -1,0 +1,167 @@
+package io.epona.protocol.transport;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Batches outgoing frames, so that those of one duty cycle leave in one write. Its memory is pooled, so a frame
+ * allocates nothing. Not thread-safe.
+ */
+public final class OutgoingFrameBuffer {
+    /** Enough for a few short frames, which is all that most connections send at a time. */
+    private static final int FIRST_CHUNK_LENGTH = 1024;
+
+    private static final int CHUNK_LENGTH = 64 * 1024;
+
+    /** Null to use Netty's pool. */
+    private final FrameBufferPool memory;
+
+    /** Null for none. */
+    private final OutboundFrameMemoryBudget budget;
+
+    private final ArrayDeque<ByteBuf> full = new ArrayDeque<>();
+    private final NioBuffer view = new NioBuffer();
+    private ByteBuf current;
+    private long length;
+
+    /** For an event loop. */
+    public OutgoingFrameBuffer() {
+        this(null, null);
+    }
+
+    /** @param memory for a buffer that any thread may fill */
+    public OutgoingFrameBuffer(FrameBufferPool memory) {
+        this(memory, null);
+    }
+
+    private OutgoingFrameBuffer(FrameBufferPool memory, OutboundFrameMemoryBudget budget) {
+        this.memory = memory;
+        this.budget = budget;
+    }
+
+    /** For an event loop; charges all that it allocates to a budget. */
+    public static OutgoingFrameBuffer charging(OutboundFrameMemoryBudget budget) {
+        return new OutgoingFrameBuffer(null, budget);
+    }
+
+    private ByteBuf allocate(int chunkLength) {
+        if (budget != null) {
+            budget.charge(chunkLength);
+        }
+        if (memory != null && chunkLength <= FrameBufferPool.MAX_LENGTH) {
+            return memory.take(chunkLength);
+        }
+        boolean isBare = NettyThreadLocalCleaner.areNone();
+        try {
+            return PooledByteBufAllocator.DEFAULT.directBuffer(chunkLength);
+        } finally {
+            NettyThreadLocalCleaner.clear(isBare);
+        }
+    }
+
+    /**
+     * Starts a frame: encode SBE header and body at {@link #offset()} of the returned buffer, then call {@link #end}.
+     *
+     * @param maxLength of header and body
+     */
+    public MutableDirectBuffer begin(int maxLength) {
+        int needed = Protocol.LENGTH_PREFIX + maxLength;
+        if (current != null && current.capacity() - current.writerIndex() < needed) {
+            full.add(current);
+            current = null;
+        }
+        if (current == null) {
+            int chunkLength = full.isEmpty() ? FIRST_CHUNK_LENGTH : CHUNK_LENGTH;
+            int room = SocketWriter.MARK_ROOM;
+            current = allocate(Math.max(chunkLength, room + needed));
+            current.setIndex(room, room);
+            ByteBuffer bytes = current.internalNioBuffer(0, current.capacity()).order(ByteOrder.LITTLE_ENDIAN);
+            view.wrap(bytes, bytes.position(), current.capacity());
+        }
+        return view;
+    }
+
+    /** The offset of the frame's SBE header in the buffer. */
+    public int offset() {
+        return current.writerIndex() + Protocol.LENGTH_PREFIX;
+    }
+
+    /** Ends the frame; {@code length} counts SBE header and body. */
+    public void end(int length) {
+        int start = current.writerIndex();
+        view.putInt(start, length);
+        current.writerIndex(start + Protocol.LENGTH_PREFIX + length);
+        this.length += Protocol.LENGTH_PREFIX + length;
+    }
+
+    /** Whether there is nothing to send. */
+    public boolean isEmpty() {
+        return current == null;
+    }
+
+    /** How many bytes wait to be written. */
+    public long length() {
+        return length;
+    }
+
+    /** Writes all frames to the link and resets the buffer. On the link's event loop only. */
+    public void writeTo(FrameLink link) {
+        length = 0;
+        for (ByteBuf buffer = full.poll(); buffer != null; buffer = full.poll()) {
+            link.write(buffer);
+        }
+        if (current != null) {
+            ByteBuf last = current;
+            current = null;
+            link.write(last);
+        }
+    }
+
+    /**
+     * Writes on the caller's thread if the link supports that.
+     *
+     * @return whether everything was written; if not, {@link #writeTo} sends the rest
+     */
+    public boolean tryWriteDirectly(FrameLink link) {
+        while (!full.isEmpty()) {
+            if (!tryWriteDirectly(link, full.peek())) {
+                return false;
+            }
+            full.poll();
+        }
+        if (current != null) {
+            if (!tryWriteDirectly(link, current)) {
+                return false;
+            }
+            current = null;
+        }
+        return true;
+    }
+
+    private boolean tryWriteDirectly(FrameLink link, ByteBuf buffer) {
+        int bufferLength = buffer.readableBytes();
+        boolean isTaken = link.tryWriteDirectly(buffer);
+        if (isTaken) {
+            length -= bufferLength;
+        }
+        return isTaken;
+    }
+
+    /** Drops everything. */
+    public void clear() {
+        length = 0;
+        for (ByteBuf buffer = full.poll(); buffer != null; buffer = full.poll()) {
+            buffer.release();
+        }
+        if (current != null) {
+            current.release();
+            current = null;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.epona.protocol.transport;
+
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.util.internal.PlatformDependent;
+
+/** The file descriptors and the direct memory that all accepted sockets of an event loop may use. Event loop only. */
+public final class SocketResourceBudgets {
+    /** While others wait for its memory, a socket that makes no progress for this long is closed. */
+    public static final long STALL_TIMEOUT_MS = 5_000;
+
+    private final FileDescriptorBudget sockets;
+    private final InboundFrameMemoryBudget inbound;
+    private final OutboundFrameMemoryBudget outbound;
+
+    /**
+     * @param socketLimit how many sockets may be open
+     * @param bufferLimit bytes for partly received frames, and as many again for unsent ones
+     */
+    public SocketResourceBudgets(EventLoop loop, int socketLimit, long bufferLimit, long stallTimeoutMs) {
+        sockets = new FileDescriptorBudget(socketLimit);
+        inbound = new InboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
+        outbound = new OutboundFrameMemoryBudget(bufferLimit, stallTimeoutMs);
+    }
+
+    /** Bytes of direct memory that this JVM may allocate. Any thread. */
+    public static long maxDirectMemory() {
+        return PlatformDependent.maxDirectMemory();
+    }
+
+    FileDescriptorBudget sockets() {
+        return sockets;
+    }
+
+    InboundFrameMemoryBudget inbound() {
+        return inbound;
+    }
+
+    public OutboundFrameMemoryBudget outbound() {
+        return outbound;
+    }
+
+    /** How many sockets have completed the handshake. */
+    public int socketCount() {
+        return sockets.establishedCount();
+    }
+
+    /** How many sockets may complete it, without the reserve for administrators. */
+    public int socketLimit() {
+        return sockets.establishedLimit(false);
+    }
+
+    /** Bytes that partly received and unsent frames hold now. */
+    public long bufferBytes() {
+        return inbound.used() + outbound.count();
+    }
+}

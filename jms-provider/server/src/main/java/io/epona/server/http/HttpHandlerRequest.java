@@ -1,0 +1,160 @@
+package io.epona.server.http;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.shaded.io.netty.handler.codec.http.HttpHeaders;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** An HTTP request as a handler sees it. All parameters are in the query string. Confined to one thread. */
+public final class HttpHandlerRequest implements AutoCloseable {
+    private static final Pattern SERVER = Pattern.compile("(?i)^https?://[^/?]*");
+
+    private final HttpHeaders headers;
+    private final String address;
+    private final HttpUserConnectionCache logins;
+    private final Map<String, List<String>> parameters = new LinkedHashMap<>();
+    /** Null until a handler needs it. */
+    private HttpUserBrokerConnection login;
+
+    /**
+     * Parses a request target.
+     *
+     * @param target the path and query, in absolute form if it comes from a proxy
+     * @param address the client's address
+     * @throws HttpException if the target is malformed
+     */
+    HttpHandlerRequest(String target, HttpHeaders headers, String address, HttpUserConnectionCache logins) throws HttpException {
+        this.headers = headers;
+        this.address = address;
+        this.logins = logins;
+        int mark = target.indexOf('?');
+        if (!pathOf(target).startsWith("/")) {
+            throw new HttpException(HttpException.BAD_REQUEST, "request target must have a path: " + target);
+        }
+        if (mark >= 0 && mark < target.length() - 1) {
+            for (String parameter : target.substring(mark + 1).split("&")) {
+                if (parameter.isEmpty()) {
+                    continue;
+                }
+                int equals = parameter.indexOf('=');
+                String name = decoded(equals < 0 ? parameter : parameter.substring(0, equals));
+                parameters
+                        .computeIfAbsent(name, key -> new ArrayList<>())
+                        .add(equals < 0 ? "" : decoded(parameter.substring(equals + 1)));
+            }
+        }
+    }
+
+    /**
+     * Rejects any input that a modifying handler would silently ignore. An ignored filter would widen the change, for
+     * example from one message to a whole queue.
+     *
+     * @param known the parameters that the handler reads
+     */
+    void requireStrict(List<String> known, boolean hasBody) throws HttpException {
+        if (hasBody) {
+            throw badRequest("parameters belong in the query string, not in the body: known=" + known);
+        }
+        for (Map.Entry<String, List<String>> parameter : parameters.entrySet()) {
+            String name = parameter.getKey();
+            if (!known.contains(name)) {
+                throw badRequest("unknown parameter: name=" + name + " known=" + known);
+            } else if (parameter.getValue().size() > 1) {
+                throw badRequest("parameter is repeated: name=" + name);
+            } else if (parameter.getValue().get(0).isBlank()) {
+                throw badRequest("parameter is empty, give it a value or leave it out: name=" + name);
+            }
+        }
+    }
+
+    private static HttpException badRequest(String problem) {
+        return new HttpException(HttpException.BAD_REQUEST, problem);
+    }
+
+    /** The path of a request target, without server and query. */
+    static String pathOf(String target) {
+        String local = SERVER.matcher(target).replaceFirst("");
+        int mark = local.indexOf('?');
+        return mark < 0 ? local : local.substring(0, mark);
+    }
+
+    private static String decoded(String text) throws HttpException {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new HttpException(
+                    HttpException.BAD_REQUEST, "malformed parameter: " + text + " reason=" + e.getMessage(), e);
+        }
+    }
+
+    /** Authenticates the caller, and returns their connection to the broker. */
+    public HttpUserBrokerConnection login() throws HttpException {
+        if (login == null) {
+            login = logins.acquire(header("Authorization"), address);
+        }
+        return login;
+    }
+
+    /** The cluster as this node sees it, if the sender may monitor it. Works on a follower, too. */
+    public ClusterView cluster() throws HttpException {
+        return logins.cluster(header("Authorization"), address);
+    }
+
+    /** Releases the login. The port calls this after the response body has been generated. */
+    @Override
+    public void close() {
+        if (login != null) {
+            login.close();
+            login = null;
+        }
+    }
+
+    /** Returns null if the header is absent. */
+    String header(String name) {
+        return headers.get(name);
+    }
+
+    /** Returns all values of a parameter, or an empty list. */
+    public List<String> all(String name) {
+        return parameters.getOrDefault(name, List.of());
+    }
+
+    /** Returns the first value of a parameter, or the default. */
+    public String text(String name, String defaultValue) {
+        List<String> values = all(name);
+        return values.isEmpty() ? defaultValue : values.get(0);
+    }
+
+    /** Returns the value of a required parameter. */
+    public String require(String name) throws HttpException {
+        String value = text(name, "");
+        if (value.isEmpty()) {
+            throw new HttpException(HttpException.BAD_REQUEST, "parameter is missing: " + name);
+        }
+        return value;
+    }
+
+    /** Returns a boolean parameter, which defaults to false. */
+    public boolean flag(String name) throws HttpException {
+        String value = text(name, "false");
+        if (!value.equals("true") && !value.equals("false")) {
+            throw badRequest("parameter must be true or false: " + name + "=" + value);
+        }
+        return value.equals("true");
+    }
+
+    /** Returns an integer parameter in the range from 0 to {@code max}. */
+    public int number(String name, int defaultValue, int max) throws HttpException {
+        String value = text(name, Integer.toString(defaultValue));
+        if (!value.matches("\\d{1,9}") || Integer.parseInt(value) > max) {
+            throw new HttpException(
+                    HttpException.BAD_REQUEST, "parameter must be 0 to " + max + ": " + name + "=" + value);
+        }
+        return Integer.parseInt(value);
+    }
+}

@@ -1,0 +1,53 @@
+package io.epona.server.http;
+
+import io.epona.broker.EponaBroker;
+import java.util.Map;
+import java.util.Optional;
+
+/** The liveness, readiness and cluster membership probes, for supervisors, load balancers and rolling restarts. */
+final class HttpHealthProbes {
+    /** An event loop that does not respond within this time is considered stuck. */
+    private static final long DEAD_MS = 10_000;
+
+    private static final long BUSY_MS = 2_000;
+
+    private final LocalNodeState local;
+
+    HttpHealthProbes(LocalNodeState local) {
+        this.local = local;
+    }
+
+    /** A broker is live during startup, since recovery can take long. So is a node that is not the leader. */
+    HttpHandlerResponse live(HttpHandlerRequest request) {
+        Optional<EponaBroker> broker = local.broker();
+        // A broker that stops during the wait is not stuck.
+        boolean isStuck = broker.isPresent() && !broker.get().responds(DEAD_MS) && broker.equals(local.broker());
+        return isStuck || local.hasFailed() ? unavailable("broker does not respond") : status("live");
+    }
+
+    HttpHandlerResponse ready(HttpHandlerRequest request) {
+        boolean isServing =
+                local.broker().filter(broker -> broker.responds(BUSY_MS)).isPresent();
+        return isServing ? status("ready") : unavailable(local.unavailability());
+    }
+
+    /** Reports whether the node counts towards the quorum. For a single broker, this equals readiness. */
+    HttpHandlerResponse member(HttpHandlerRequest request) {
+        if (!local.isClustered()) {
+            return ready(request);
+        }
+        return local.view()
+                .map(view -> view.self().role())
+                .filter(role -> role.isHealthy() && !local.hasFailed())
+                .map(role -> status(role.label()))
+                .orElseGet(() -> unavailable("node is not a healthy member: " + local.role()));
+    }
+
+    private static HttpHandlerResponse status(String status) {
+        return HttpHandlerResponse.json(Map.of("status", status));
+    }
+
+    private static HttpHandlerResponse unavailable(String problem) {
+        return HttpHandlerResponse.error(HttpException.UNAVAILABLE, problem);
+    }
+}

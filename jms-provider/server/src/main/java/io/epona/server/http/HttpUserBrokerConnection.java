@@ -1,0 +1,63 @@
+package io.epona.server.http;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.EponaUri;
+import io.epona.server.transaction.XaAdminClient;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * An authenticated HTTP user's connection to the broker. It has the same permissions as a JMS client of that user.
+ * Thread-safe.
+ */
+public final class HttpUserBrokerConnection implements AutoCloseable {
+    private final String uri;
+    private final String user;
+    private final String password;
+    private final EponaAdmin admin;
+    private final long sinceNs = System.nanoTime();
+    /** One for the cache, and one for each request in progress: a streamed response may outlast the cache entry. */
+    private final AtomicInteger references = new AtomicInteger(1);
+
+    /** @param user null for anonymous access */
+    HttpUserBrokerConnection(String uri, String user, String password) throws JMSException {
+        this.uri = uri;
+        this.user = user;
+        this.password = password;
+        this.admin = EponaAdmin.connect(uri, user, password);
+    }
+
+    /** Shared by all requests of this user. */
+    public EponaAdmin admin() {
+        return admin;
+    }
+
+    /** Opens a JMS connection, which the caller must close. */
+    public Connection connect() throws JMSException {
+        return new EponaConnectionFactory(uri).createConnection(user, password);
+    }
+
+    /** Returns a client for listing and resolving XA branches. */
+    public XaAdminClient transactions() throws JMSException {
+        return XaAdminClient.of(EponaUri.parse(uri), user, password);
+    }
+
+    long ageNs() {
+        return System.nanoTime() - sinceNs;
+    }
+
+    HttpUserBrokerConnection retain() {
+        references.incrementAndGet();
+        return this;
+    }
+
+    /** Releases one reference; the last one closes the connection. */
+    @Override
+    public void close() {
+        if (references.decrementAndGet() == 0) {
+            admin.close();
+        }
+    }
+}

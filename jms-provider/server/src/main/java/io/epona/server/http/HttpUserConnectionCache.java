@@ -1,0 +1,159 @@
+package io.epona.server.http;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Caches the broker connections of recent HTTP callers. The broker verifies passwords, which is slow, so requests with
+ * the same address and credentials share a connection for a few minutes. Thread-safe.
+ */
+final class HttpUserConnectionCache implements AutoCloseable {
+    /** After this time, the credentials are authenticated again. */
+    private static final long LIFETIME_S = 300;
+
+    private static final int LIMIT = 32;
+
+    private final String vmName;
+    private final HttpLoginThrottle throttle = new HttpLoginThrottle();
+    private final FollowerHttpAuthenticator nodeAccess = new FollowerHttpAuthenticator(throttle);
+    private final LocalNodeState local;
+    /** Keyed by client address and Authorization header, so that the broker knows each caller's address. */
+    private final Map<String, HttpUserBrokerConnection> byHeader = new LinkedHashMap<>();
+
+    private final ScheduledThreadPoolExecutor cleaner = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "epona-http-logins");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** @param vmName the broker's name for in-VM connections */
+    HttpUserConnectionCache(String vmName, LocalNodeState local) {
+        this.local = local;
+        this.vmName = vmName;
+        cleaner.setRemoveOnCancelPolicy(true);
+        cleaner.setKeepAliveTime(1, TimeUnit.SECONDS);
+        cleaner.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Returns the login for an {@code Authorization} header, which the caller must close. Blocks to authenticate on a
+     * cache miss.
+     *
+     * @param header null if the request has none
+     * @param address the client's address
+     */
+    HttpUserBrokerConnection acquire(String header, String address) throws HttpException {
+        if (local.isStandby()) {
+            throw new HttpException(HttpException.UNAVAILABLE, local.unavailability());
+        }
+        String credentials = header == null ? "" : header;
+        String key = address + ' ' + credentials;
+        synchronized (byHeader) {
+            HttpUserBrokerConnection known = byHeader.get(key);
+            if (known != null && known.ageNs() < TimeUnit.SECONDS.toNanos(LIFETIME_S)) {
+                return known.retain();
+            }
+        }
+        HttpUserBrokerConnection login = connect(credentials, address).retain();
+        HttpUserBrokerConnection evicted;
+        synchronized (byHeader) {
+            evicted = byHeader.put(key, login);
+            if (byHeader.size() > LIMIT) {
+                evicted = byHeader.remove(byHeader.keySet().iterator().next());
+            }
+        }
+        if (evicted != null) {
+            evicted.close();
+        }
+        cleaner.schedule(() -> evict(key, login), LIFETIME_S, TimeUnit.SECONDS);
+        return login;
+    }
+
+    private HttpUserBrokerConnection connect(String header, String address) throws HttpException {
+        HttpBasicCredentials credentials = HttpBasicCredentials.parse(header);
+        throttle.check(address, credentials.user());
+        try {
+            String uri = "vm://" + vmName + "/" + address + "?resumeTimeoutMs=1000";
+            HttpUserBrokerConnection login = new HttpUserBrokerConnection(uri, credentials.user(), credentials.password());
+            throttle.onSuccess(address, credentials.user());
+            return login;
+        } catch (JMSException e) {
+            if (ErrorCode.AUTHENTICATION_FAILED.label().equals(e.getErrorCode())) {
+                throttle.onFailure(address, credentials.user());
+            }
+            throw toHttpException(e, !header.isEmpty());
+        }
+    }
+
+    /**
+     * The cluster as this node sees it, for a caller who may monitor it. Needs no broker; may block.
+     *
+     * @param header null for none
+     */
+    ClusterView cluster(String header, String address) throws HttpException {
+        if (!local.isClustered()) {
+            throw new HttpException(HttpException.NOT_FOUND, "broker is not part of a cluster");
+        }
+        Supplier<HttpException> starting = () -> new HttpException(HttpException.UNAVAILABLE, "node is starting");
+        nodeAccess.requireMonitor(local.users().orElseThrow(starting), HttpBasicCredentials.parse(header), address);
+        return local.view().orElseThrow(starting);
+    }
+
+    /**
+     * Maps an exception from the broker to an HTTP status.
+     *
+     * @param hasCredentials whether the request had credentials
+     */
+    static HttpException toHttpException(JMSException e, boolean hasCredentials) {
+        String code = e.getErrorCode() == null ? "" : e.getErrorCode();
+        int status;
+        if (code.equals(ErrorCode.AUTHENTICATION_FAILED.label())
+                || code.equals(ErrorCode.AUTHENTICATION_REQUIRED.label())
+                || code.equals(ErrorCode.NOT_AUTHORIZED.label()) && !hasCredentials) {
+            status = HttpException.UNAUTHORIZED;
+        } else if (code.equals(ErrorCode.NOT_AUTHORIZED.label())) {
+            status = HttpException.FORBIDDEN;
+        } else if (code.equals(ErrorCode.NO_SUCH_DESTINATION.label())) {
+            status = HttpException.NOT_FOUND;
+        } else if (code.equals(ErrorCode.DESTINATION_IN_USE.label())) {
+            status = HttpException.CONFLICT;
+        } else if (code.equals(ErrorCode.INTERNAL_ERROR.label())) {
+            status = HttpException.INTERNAL_ERROR;
+        } else if (code.startsWith("EPONA-1") || code.equals(ErrorCode.RESOURCES_EXHAUSTED.label())) {
+            status = HttpException.UNAVAILABLE;
+        } else {
+            status = HttpException.BAD_REQUEST;
+        }
+        return new HttpException(status, e.getMessage(), e);
+    }
+
+    private void evict(String key, HttpUserBrokerConnection login) {
+        boolean wasThere;
+        synchronized (byHeader) {
+            wasThere = byHeader.remove(key, login);
+        }
+        if (wasThere) {
+            login.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        cleaner.shutdownNow();
+        clear();
+    }
+
+    /** Drops all cached connections. */
+    void clear() {
+        synchronized (byHeader) {
+            byHeader.values().forEach(HttpUserBrokerConnection::close);
+            byHeader.clear();
+        }
+    }
+}

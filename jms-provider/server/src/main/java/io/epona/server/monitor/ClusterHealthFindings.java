@@ -1,0 +1,79 @@
+package io.epona.server.monitor;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what needs attention in a cluster. */
+public final class ClusterHealthFindings {
+    private ClusterHealthFindings() {}
+
+    /** Returns the most severe first: divergence, loss of quorum, then each unhealthy member. */
+    public static List<HealthFinding> in(ClusterView view) {
+        List<HealthFinding> findings = new ArrayList<>();
+        for (Member member : view.members()) {
+            if (!member.alarm().isEmpty()) {
+                findings.add(
+                        new HealthFinding(
+                                subject(member),
+                                "has diverged (critical), it holds committed data that the quorum lacks: directory="
+                                        + member.alarm(),
+                                "recover its messages with epona journal export, then remove the diverged-* directory to clear the alarm"));
+            }
+        }
+        if (!view.hasQuorum()) {
+            findings.add(new HealthFinding(
+                    "cluster",
+                    "has no quorum, as node " + view.node() + " sees it: " + counts(view),
+                    "start the missing nodes, and check the network between the nodes"));
+        }
+        view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
+        return findings;
+    }
+
+    private static Optional<HealthFinding> ofRole(ClusterView view, Member member) {
+        return switch (member.role()) {
+            case LEADER, FOLLOWER -> Optional.empty();
+            case ELECTING ->
+                unhealthy(
+                        view,
+                        member,
+                        "has no leader or is catching up",
+                        "if this persists, check its log and that UDP passes between the nodes in both directions");
+            case STARTING -> unhealthy(view, member, "is starting", "if this persists, check its log");
+            case RESYNCING ->
+                unhealthy(
+                        view,
+                        member,
+                        "is resyncing",
+                        view.hasQuorum()
+                                ? "keep the other nodes running until it has finished"
+                                : "it may need a leader: start the missing nodes or, if a majority has lost its data, recover"
+                                        + " with epona cluster detach");
+            case DISK_FULL ->
+                unhealthy(
+                        view,
+                        member,
+                        "has a full disk",
+                        "free up disk space or consume messages, and it rejoins automatically");
+            case UNREACHABLE ->
+                unhealthy(view, member, "is unreachable", "start it, or check the network between the nodes");
+        };
+    }
+
+    private static Optional<HealthFinding> unhealthy(ClusterView view, Member member, String state, String remedy) {
+        String effect = view.hasQuorum() ? ", so the cluster has lost redundancy" : "";
+        return Optional.of(new HealthFinding(
+                subject(member), state + effect + ": address=" + member.address() + " " + counts(view), remedy));
+    }
+
+    private static String subject(Member member) {
+        return "node " + member.node();
+    }
+
+    private static String counts(ClusterView view) {
+        return "healthy=" + view.healthyCount() + " members=" + view.members().size() + " quorum=" + view.quorum();
+    }
+}

@@ -1,0 +1,63 @@
+package io.epona.server.shell;
+
+import java.io.BufferedWriter;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** A command's standard input and output, as bytes. */
+public record CliStandardStreams(InputStream in, OutputStream out) {
+    /** The top-level command, which owns the streams. */
+    public interface Owner {
+        CliStandardStreams streams();
+    }
+
+    /** The process's own streams. {@code System.out} would swallow a failed write, and a received message with it. */
+    public static CliStandardStreams ofProcess() {
+        return new CliStandardStreams(System.in, new FileOutputStream(FileDescriptor.out));
+    }
+
+    /** The streams of a running command. */
+    public static CliStandardStreams of(CommandSpec command) {
+        return ((Owner) command.root().userObject()).streams();
+    }
+
+    /**
+     * Standard output in UTF-8, whatever the locale, and buffered. A failed write throws {@link UncheckedIOException}, so that
+     * a listing ends when its pipe is closed or its disk is full.
+     */
+    public PrintWriter bufferedOut() {
+        return new PrintWriter(
+                new BufferedWriter(new OutputStreamWriter(new UncheckedOutput(out), StandardCharsets.UTF_8)));
+    }
+
+    /** {@link PrintWriter} swallows an {@link IOException}, but not an unchecked one. The target must not buffer. */
+    private static final class UncheckedOutput extends OutputStream {
+        private final OutputStream target;
+
+        UncheckedOutput(OutputStream target) {
+            this.target = target;
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            try {
+                target.write(bytes, offset, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write to standard output: cause=" + e.getMessage(), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.epona.journal;
+
+import io.epona.journal.disk.DirectoryLock;
+import io.epona.journal.disk.DirectoryLockedException;
+import io.epona.journal.disk.DurableFileOperations;
+import io.epona.journal.disk.FileSystemDirectory;
+import io.epona.journal.segment.SegmentHeader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Locks a journal's directory, which is created if it is missing. */
+final class JournalDirectoryLocks {
+    private JournalDirectoryLocks() {}
+
+    static DirectoryLock acquire(Path directory) throws JournalOpenException {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new JournalOpenException("journal path is not a directory: directory=" + directory);
+        }
+        try {
+            if (!holdsSegments(directory)) {
+                new DurableFileOperations().create(directory);
+            }
+            return DirectoryLock.acquire(directory);
+        } catch (DirectoryLockedException e) {
+            throw new JournalLockedException("journal is in use: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new JournalOpenException("journal cannot be written: directory=" + directory + " cause=" + e, e);
+        }
+    }
+
+    /** Whether the directory contains a journal, in which case the directory itself is already durable. */
+    private static boolean holdsSegments(Path directory) throws IOException {
+        return Files.exists(directory)
+                && new FileSystemDirectory(directory).list().stream().anyMatch(SegmentHeader::isFileName);
+    }
+
+    static void release(Closeable lock) throws JournalOpenException {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            throw new JournalOpenException("journal cannot be released", e);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.epona.journal;
+
+import io.epona.journal.segment.JournalWriteBuffer;
+import io.epona.journal.segment.JournalTailCache;
+import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.journal.segment.JournalSegmentCatalog;
+import io.epona.journal.segment.SegmentHeader;
+import java.time.InstantSource;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Assigns positions to records and lays them out in memory as the segments will hold them. Owner thread only; never
+ * blocks.
+ *
+ * <p>The first group after a flush is preceded by a batch record, whose content the writer fills in. Each segment
+ * reserves space for one more at its end, so that the journal can always be closed cleanly. A record larger than a
+ * segment gets a segment that fits it.
+ */
+final class JournalRecordAppender {
+    private final JournalTailCache hotTail;
+    private final JournalSegmentCatalog catalog;
+    private final int segmentLength;
+    private final InstantSource clock;
+    private JournalWriteBuffer buffer;
+    private long segmentBase;
+    private int currentLength;
+    private long segmentLimit;
+    private long appendPosition;
+    private long completePosition;
+    private long batchPosition;
+    private long timestampMs;
+    private int claimedLength;
+    private int claimOffset;
+
+    /** Continues a log at its end, which is within its newest segment. */
+    JournalRecordAppender(JournalConfig config, JournalTailCache hotTail, JournalSegmentCatalog catalog, long endPosition) {
+        this.hotTail = hotTail;
+        this.catalog = catalog;
+        segmentLength = config.segmentLength();
+        clock = config.clock();
+        enter(catalog.newestBase(), catalog.newestLength());
+        appendPosition = endPosition;
+        completePosition = endPosition;
+        batchPosition = endPosition;
+        buffer = addBuffer(0, endPosition);
+    }
+
+    private void enter(long base, int length) {
+        segmentBase = base;
+        currentLength = length;
+        segmentLimit = base + length - JournalRecordFormat.BATCH_LENGTH;
+    }
+
+    MutableDirectBuffer claim(int type, int version, int length, long durablePosition) {
+        if (completePosition == batchPosition && appendPosition == completePosition) {
+            startBatch(durablePosition);
+        }
+        int recordLength = JournalRecordFormat.recordLength(length);
+        reserve(recordLength, durablePosition);
+        start(type, version, length);
+        claimedLength = recordLength;
+        return buffer.view();
+    }
+
+    private void startBatch(long durablePosition) {
+        timestampMs = clock.millis();
+        reserve(JournalRecordFormat.BATCH_LENGTH, durablePosition);
+        start(JournalRecordFormat.TYPE_BATCH, 0, JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH);
+        append(JournalRecordFormat.BATCH_LENGTH);
+    }
+
+    private void start(int type, int version, int length) {
+        int offset = buffer.offset(appendPosition);
+        JournalRecordFormat.start(buffer.view(), offset, type, version, length);
+        JournalRecordFormat.putTimestampMs(buffer.view(), offset, timestampMs);
+        claimOffset = offset + JournalRecordFormat.HEADER_LENGTH;
+    }
+
+    private void append(int length) {
+        buffer.advance(length);
+        appendPosition += length;
+    }
+
+    private void reserve(int length, long durablePosition) {
+        if (appendPosition + length > segmentLimit) {
+            roll(length);
+            buffer = addBuffer(length, durablePosition);
+        } else if (buffer.remaining() < length) {
+            buffer = addBuffer(length, durablePosition);
+        }
+    }
+
+    private JournalWriteBuffer addBuffer(int length, long durablePosition) {
+        long createdMs = catalog.createdMs(catalog.count() - 1);
+        return hotTail.add(segmentBase, currentLength, createdMs, appendPosition, length, durablePosition);
+    }
+
+    private void roll(int recordLength) {
+        enter(catalog.newestBase() + catalog.newestLength(), segmentLengthFor(recordLength));
+        catalog.add(segmentBase, currentLength, segmentBase + SegmentHeader.LENGTH, appendPosition, clock.millis());
+        appendPosition = segmentBase + SegmentHeader.LENGTH;
+    }
+
+    /** The largest record body that fits into a segment of the configured size. */
+    int maxBodyPerSegment() {
+        return segmentLength - SegmentHeader.LENGTH - JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH;
+    }
+
+    /** The size of a segment that starts with this record: the configured size, unless the record needs more. */
+    private int segmentLengthFor(int recordLength) {
+        int needed = SegmentHeader.LENGTH + recordLength + JournalRecordFormat.BATCH_LENGTH;
+        return Math.max(segmentLength, needed + JournalConfig.SEGMENT_UNIT - 1 & -JournalConfig.SEGMENT_UNIT);
+    }
+
+    long commit(boolean endsGroup) {
+        long position = appendPosition;
+        if (endsGroup) {
+            JournalRecordFormat.putEndsGroup(buffer.view(), claimOffset - JournalRecordFormat.HEADER_LENGTH);
+        }
+        append(claimedLength);
+        claimedLength = 0;
+        if (endsGroup) {
+            completePosition = appendPosition;
+        }
+        return position;
+    }
+
+    boolean isClaimed() {
+        return claimedLength != 0;
+    }
+
+    int claimOffset() {
+        return claimOffset;
+    }
+
+    long appendPosition() {
+        return appendPosition;
+    }
+
+    /** Whether records were appended of a group that is not complete. */
+    boolean isGroupOpen() {
+        // A batch record is not part of the group, but it is only written by the claim that opens one.
+        return appendPosition != completePosition;
+    }
+
+    /** End of the last complete group. */
+    long completePosition() {
+        return completePosition;
+    }
+
+    /** The next group starts a batch. */
+    void endBatch() {
+        batchPosition = completePosition;
+        hotTail.endBatch();
+    }
+}

@@ -1,0 +1,407 @@
+package io.epona.journal;
+
+import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.segment.BackgroundSegmentFsyncs;
+import io.epona.journal.segment.RecoveredJournal;
+import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.segment.JournalSegmentRecycler;
+import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.SpareSegmentPool;
+import io.epona.journal.timing.JournalThreading;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background thread that maintains segment files, so that neither the writer nor the owner waits for that. It
+ * prepares the next segment and spare files, syncs finished segments that the writer did not, drops old ones, and
+ * writes checkpoints. All steps are short, and those that the writer may wait for come first.
+ *
+ * <p>The writer calls {@link #begin}, {@link #syncHeaderInBackground}, {@link #syncAndCloseInBackground}, {@link #awaitBackgroundSyncs}, {@link #onSynced} and
+ * {@link #onBatch}; any thread may call the others.
+ */
+final class SegmentFileMaintenanceThread {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentFileMaintenanceThread.class);
+
+    /** A batch of at least this size marks the disk as busy, which defers background work. */
+    private static final int BIG_BATCH_LENGTH = 128 * 1024;
+
+    private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Replaces the newest segment's base once its header is durable; no position is higher. */
+    private static final long HEADER_DURABLE = Long.MAX_VALUE;
+
+    private final StorageDirectory disk;
+    private final JournalThreading scheduling;
+    private final Thread thread = new Thread(this::run, "epona-journal-pipeline");
+    private final LinkedBlockingDeque<Runnable> tasks = new LinkedBlockingDeque<>();
+    private final SpareSegmentPool pool;
+    private final DiskFullSegmentReserve reserve;
+    private final JournalSegmentRecycler drops;
+    private final NextJournalSegmentPreparer next;
+    private final BackgroundSegmentFsyncs syncs;
+
+    private volatile Runnable syncRequested = () -> {};
+    private volatile long requestedPosition;
+    private volatile long syncedPosition;
+    private volatile long syncedGroupsPosition;
+    private volatile BackgroundCheckpointWriter checkpoint;
+    private volatile long busyAtNs;
+    /** Whether a task waits for a position to be synced, so that the writer has to wake this thread. */
+    private volatile boolean hasWaiting;
+
+    private volatile boolean hasEnded;
+    private volatile State state = State.RUNNING;
+    /** Base of the newest segment while its header may not be durable. */
+    private volatile long unsyncedHeaderBase = HEADER_DURABLE;
+
+    // Pipeline thread
+    private final ArrayDeque<WaitingTask> waiting = new ArrayDeque<>();
+
+    private enum State {
+        RUNNING,
+        CLOSING,
+        ABORTING
+    }
+
+    private record WaitingTask(long position, Runnable task) {}
+
+    /** @param log the recovered log, which is synced */
+    SegmentFileMaintenanceThread(StorageDirectory disk, JournalConfig config, RecoveredJournal log, JournalThreading scheduling) {
+        this.disk = disk;
+        this.scheduling = scheduling;
+        syncedPosition = log.endPosition();
+        syncedGroupsPosition = syncedPosition;
+        syncs = new BackgroundSegmentFsyncs(disk, scheduling, this::poll);
+        pool = new SpareSegmentPool(log.spares());
+        reserve = new DiskFullSegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
+        next = new NextJournalSegmentPreparer(
+                disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
+        drops = new JournalSegmentRecycler(
+                disk, config.segmentLength(), config.spareSegments(), pool, this::requestSync, scheduling);
+        busyAtNs = scheduling.nanoTime() - BUSY_NS;
+        thread.setDaemon(true);
+    }
+
+    /** @param onSyncRequested wakes the writer */
+    void start(Runnable onSyncRequested) {
+        syncRequested = onSyncRequested;
+        if (scheduling.isThreaded()) {
+            thread.start();
+        }
+    }
+
+    /** Unthreaded mode: performs one step, and returns whether another is due immediately. */
+    boolean poll() {
+        Runnable task = tasks.poll();
+        if (task != null) {
+            task.run();
+        }
+        return step() == 0;
+    }
+
+    boolean isFull() {
+        return reserve.isFull();
+    }
+
+    /** Whether the disk has space for this many bytes plus another segment. */
+    boolean hasRoomFor(long length) {
+        return reserve.hasRoomFor(length);
+    }
+
+    /** The number of spare files that are recycled segments. */
+    int recycledSpareCount() {
+        return pool.recycledCount();
+    }
+
+    /** The number of spare files. */
+    int spareCount() {
+        return pool.count();
+    }
+
+    /** Returns 0 if the file system cannot be queried. */
+    long usableSpace() {
+        try {
+            return disk.usableSpace();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    String describeSpace() {
+        String usable;
+        try {
+            usable = Long.toString(disk.usableSpace());
+        } catch (IOException e) {
+            usable = e.toString();
+        }
+        return "directory=" + disk + " usableSpace=" + usable + " required=" + reserve.requiredSpace();
+    }
+
+    /** The position before which all records have been synced, by the writer or here; it may lie within a group. */
+    long syncedPosition() {
+        return syncedPosition;
+    }
+
+    /** The position before which all groups are synced, so that recovery is guaranteed to find them. */
+    long syncedGroupsPosition() {
+        return syncedGroupsPosition;
+    }
+
+    /**
+     * Writer thread: the log has been synced up to a position.
+     *
+     * @param groupsPosition the last known group boundary at or before it
+     */
+    void onSynced(long position, long groupsPosition) {
+        advanceSynced(position, groupsPosition);
+        if (position > unsyncedHeaderBase) {
+            onHeaderDurable();
+        }
+        if (hasWaiting) {
+            tasks.add(() -> {});
+        }
+    }
+
+    private void onHeaderDurable() {
+        unsyncedHeaderBase = HEADER_DURABLE;
+        next.allow();
+    }
+
+    private synchronized void advanceSynced(long position, long groupsPosition) {
+        syncedPosition = Math.max(syncedPosition, position);
+        syncedGroupsPosition = Math.max(syncedGroupsPosition, groupsPosition);
+    }
+
+    /** Writer thread: a batch has been written. */
+    void onBatch(long length, long nowNs) {
+        if (length >= BIG_BATCH_LENGTH) {
+            busyAtNs = nowNs;
+        }
+    }
+
+    /** Pipeline thread: makes the writer sync the log up to a position once the owner has flushed it, at any level. */
+    void requestSync(long position) {
+        if (position > requestedPosition) {
+            requestedPosition = position;
+            syncRequested.run();
+        }
+    }
+
+    /** The position up to which an fsync is requested; may be beyond what has been flushed. */
+    long requestedPosition() {
+        return requestedPosition;
+    }
+
+    /** Owner thread: queues segments to be dropped, each once the log is synced up to its target. */
+    void drop(List<JournalSegmentRecycler.DroppedSegment> segments) {
+        hasWaiting = true;
+        tasks.add(() -> segments.forEach(drops::add));
+    }
+
+    /** See {@link SegmentJournal#pinSegments}. */
+    BooleanSupplier pinSegments() {
+        BooleanSupplier release = drops.pin();
+        return () -> release.getAsBoolean() && state == State.RUNNING;
+    }
+
+    /** Owner thread: registers a new checkpoint, which is aborted if the pipeline stops first. */
+    void begin(BackgroundCheckpointWriter newCheckpoint) {
+        checkpoint = newCheckpoint;
+        if (hasEnded) {
+            newCheckpoint.stop(new IOException("journal has failed"));
+        }
+    }
+
+    void execute(Runnable task) {
+        tasks.add(task);
+    }
+
+    /** Pipeline thread: requests an fsync up to a position, and runs a task after it. */
+    void whenSynced(long position, Runnable task) {
+        hasWaiting = true;
+        waiting.add(new WaitingTask(position, task));
+        requestSync(position);
+    }
+
+    private void run() {
+        try {
+            long waitNs = 0;
+            while (state == State.RUNNING || state == State.CLOSING && !tasks.isEmpty()) {
+                runTask(waitNs);
+                waitNs = state == State.RUNNING ? step() : 0;
+            }
+            if (state == State.CLOSING) {
+                runSynced();
+            }
+            reserve.close();
+            if (state == State.CLOSING) {
+                next.returnToPool();
+            }
+            if (checkpoint != null) {
+                checkpoint.stop(state == State.CLOSING ? null : new IOException("journal has failed"));
+            }
+        } catch (InterruptedException e) {
+            LOGGER.error("pipeline was interrupted: directory={}", disk, e);
+        } catch (Throwable e) {
+            LOGGER.error("pipeline has failed: directory={}", disk, e);
+        } finally {
+            hasEnded = true;
+            syncs.failAll();
+            next.end();
+        }
+    }
+
+    private void runTask(long waitNs) throws InterruptedException {
+        Runnable task =
+                waitNs == DiskFullSegmentReserve.NOTHING_TO_DO ? tasks.take() : tasks.poll(waitNs, TimeUnit.NANOSECONDS);
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    private long step() {
+        // Giving up on a segment must not overlook room that is about to be made:
+        // 1. The owner adds a task that drops segments.
+        // 2. The writer finds no file for the next segment, and waits for one.
+        // 3. This thread sees the writer wait, and only then looks for tasks: it finds that of step 1, or has done it.
+        SegmentHeader urgent = next.awaitedHeader();
+        if (!tasks.isEmpty()) {
+            return 0;
+        }
+        long dropAgainNs = runSynced();
+        long prepareAgainNs = prepareNext();
+        long fillAgainNs = reserve.step(isBusy());
+        if (fillAgainNs > 0 && prepareAgainNs > 0) {
+            next.giveUp(urgent);
+        }
+        return Math.min(dropAgainNs, Math.min(prepareAgainNs, fillAgainNs));
+    }
+
+    /** Whether background work should yield the disk. */
+    private boolean isBusy() {
+        return next.awaitedHeader() == null && scheduling.nanoTime() - busyAtNs < BUSY_NS;
+    }
+
+    private long prepareNext() {
+        drops.refill(syncedGroupsPosition);
+        return next.step(isBusy());
+    }
+
+    private long runSynced() {
+        hasWaiting = true;
+        long synced = syncedGroupsPosition;
+        waiting.removeIf(task -> {
+            if (task.position > synced) {
+                return false;
+            }
+            task.task.run();
+            return true;
+        });
+        long againNs = drops.step(synced, reserve.isFull() || state == State.CLOSING);
+        hasWaiting = !waiting.isEmpty() || drops.isWaiting();
+        if (hasWaiting && synced != syncedGroupsPosition) {
+            return 0;
+        }
+        return againNs;
+    }
+
+    /** Writer thread: starts the next segment. Its header is written, and is durable once the file is synced. */
+    DiskFile begin(SegmentHeader header) throws IOException {
+        DiskFile file = next.begin(header, scheduling.isThreaded() ? null : this::poll);
+        unsyncedHeaderBase = header.basePosition();
+        return file;
+    }
+
+    /** Writer thread: delegates the fsync of the newest segment's header, because the records after it need none. */
+    void syncHeaderInBackground(DiskFile file) {
+        syncs.addHeader(file);
+        tasks.addFirst(this::syncNewestHeader);
+        if (hasEnded) {
+            syncs.failAll();
+        }
+    }
+
+    /**
+     * Pipeline thread: syncs the newest segment's header early, while the file holds little else. Only then can the
+     * next segment be prepared, which follows immediately, before the writer needs it.
+     */
+    private void syncNewestHeader() {
+        syncs.syncHeader(this::onHeaderSynced, next::failPermanently);
+    }
+
+    private void onHeaderSynced() {
+        onHeaderDurable();
+        prepareNext();
+    }
+
+    /**
+     * Syncs and closes a finished segment in the background. Closes it if this call fails.
+     *
+     * @param endPosition the end of its records
+     * @param groupsPosition see {@link #onSynced}
+     */
+    void syncAndCloseInBackground(DiskFile file, long endPosition, long groupsPosition) throws IOException {
+        syncs.addFinished(file, endPosition, groupsPosition);
+        tasks.addFirst(this::syncOldest);
+        if (hasEnded) {
+            syncs.failAll();
+        }
+    }
+
+    /**
+     * Pipeline thread: syncs the oldest finished segment, whichever segment this task was added for. Tasks are added at
+     * the front of the queue, so a newer segment's task may run first, and the synced position must not pass an
+     * unsynced segment.
+     */
+    private void syncOldest() {
+        syncNewestHeader();
+        syncs.syncOldest(this::advanceSynced);
+    }
+
+    /** Whether a background fsync is pending that an fsync of the newest segment must wait for. */
+    boolean hasBackgroundSyncs() {
+        return syncs.isPending();
+    }
+
+    /** Waits for the background fsyncs of finished segments and of the newest header. */
+    void awaitBackgroundSyncs() throws IOException {
+        syncs.awaitAll();
+    }
+
+    /** Completes the remaining tasks and waits for the thread to stop. Spares are kept for the next startup. */
+    void close() {
+        end(State.CLOSING);
+    }
+
+    /** Stops without further changes, because the log has failed, and waits for the thread. */
+    void abort() {
+        end(State.ABORTING);
+    }
+
+    private void end(State last) {
+        state = last;
+        tasks.add(() -> {});
+        if (!scheduling.isThreaded()) {
+            run();
+        }
+        boolean wasInterrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                // Keep waiting: another owner may use the files as soon as this returns.
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

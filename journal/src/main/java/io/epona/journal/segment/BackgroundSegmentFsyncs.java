@@ -1,0 +1,139 @@
+package io.epona.journal.segment;
+
+import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.timing.JournalThreading;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/**
+ * The fsyncs that the writer has delegated to the {@code SegmentFileMaintenanceThread} thread: finished segments, and the header of
+ * the newest segment.
+ *
+ * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
+ */
+public final class BackgroundSegmentFsyncs {
+    /** How many finished segments may await their fsync. More would delay the next fsync that a client waits for. */
+    private static final int FINISHED_LIMIT = 2;
+
+    private final StorageDirectory disk;
+    private final JournalThreading scheduling;
+    private final Runnable poll;
+    /** Finished segments that are not synced, oldest first. */
+    private final ConcurrentLinkedDeque<FinishedSegment> finished = new ConcurrentLinkedDeque<>();
+
+    private volatile HeaderSync headerSync = HeaderSync.NONE;
+
+    /** The pending fsync of the newest segment's header. */
+    private record HeaderSync(DiskFile file, CompletableFuture<Void> done) {
+        private static final HeaderSync NONE = new HeaderSync(null, CompletableFuture.completedFuture(null));
+    }
+
+    private record FinishedSegment(
+            DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
+
+    /** Receives the positions up to which a finished segment was synced. */
+    @FunctionalInterface
+    public interface SyncListener {
+        void accept(long endPosition, long groupsPosition);
+    }
+
+    /** @param poll runs one step of the pipeline if it has no thread */
+    public BackgroundSegmentFsyncs(StorageDirectory disk, JournalThreading scheduling, Runnable poll) {
+        this.disk = disk;
+        this.scheduling = scheduling;
+        this.poll = poll;
+    }
+
+    public void addHeader(DiskFile file) {
+        headerSync = new HeaderSync(file, new CompletableFuture<>());
+    }
+
+    /** Blocks while too many segments await their fsync. Closes the file if the wait fails. */
+    public void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
+        try {
+            while (finished.size() >= FINISHED_LIMIT) {
+                awaitOldest();
+            }
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+        finished.add(new FinishedSegment(file, endPosition, groupsPosition, new CompletableFuture<>()));
+    }
+
+    public void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
+        HeaderSync current = headerSync;
+        if (current.done.isDone()) {
+            return;
+        }
+        try {
+            current.file.force();
+            current.done.complete(null);
+            onSynced.run();
+        } catch (IOException e) {
+            // A failed fsync is never retried: the next request for an fsync or a segment fails.
+            current.done.completeExceptionally(e);
+            onFailure.accept(e);
+        }
+    }
+
+    public void syncOldest(SyncListener onSynced) {
+        FinishedSegment segment = finished.peek();
+        if (segment == null || segment.done.isDone()) {
+            // The fsync has failed, and so has the journal: it is never retried.
+            return;
+        }
+        try {
+            segment.file.force();
+            segment.file.close();
+            onSynced.accept(segment.endPosition, segment.groupsPosition);
+            finished.remove();
+            segment.done.complete(null);
+        } catch (IOException e) {
+            // The segment stays at the head of the queue, so that no later one counts as synced.
+            segment.done.completeExceptionally(e);
+        }
+    }
+
+    /** Fails all pending fsyncs, because the writer may be waiting for them. */
+    public void failAll() {
+        IOException ended = new IOException("pipeline has ended");
+        finished.forEach(segment -> segment.done.completeExceptionally(ended));
+        headerSync.done.completeExceptionally(ended);
+    }
+
+    public boolean isPending() {
+        return !finished.isEmpty() || !headerSync.done.isDone();
+    }
+
+    public void awaitAll() throws IOException {
+        while (!finished.isEmpty()) {
+            awaitOldest();
+        }
+        await(headerSync.done);
+    }
+
+    private void awaitOldest() throws IOException {
+        FinishedSegment oldest = finished.peek();
+        if (oldest != null) {
+            await(oldest.done);
+        }
+    }
+
+    private void await(CompletableFuture<Void> done) throws IOException {
+        while (!scheduling.isThreaded() && !done.isDone()) {
+            poll.run();
+        }
+        try {
+            done.get();
+        } catch (ExecutionException e) {
+            throw new IOException("cannot sync a segment: directory=" + disk, e.getCause());
+        } catch (InterruptedException e) {
+            throw new IOException("interrupted while waiting for a segment's fsync: directory=" + disk, e);
+        }
+    }
+}

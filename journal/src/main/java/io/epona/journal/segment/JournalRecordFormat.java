@@ -1,0 +1,93 @@
+package io.epona.journal.segment;
+
+import io.epona.journal.codec.BatchEncoder;
+import io.epona.journal.codec.RecordHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The layout of a record. Fields are accessed at the generated codecs' offsets rather than through the codecs, to avoid
+ * wrapping a flyweight for every record.
+ */
+public final class JournalRecordFormat {
+    public static final int HEADER_LENGTH = RecordHeaderEncoder.BLOCK_LENGTH;
+
+    /** The type of a batch record, whose synced position lets recovery distinguish damage from a torn tail. */
+    public static final short TYPE_BATCH = -1;
+
+    public static final int BATCH_LENGTH = HEADER_LENGTH + BatchEncoder.BLOCK_LENGTH;
+    public static final int MAX_TYPE = Short.MAX_VALUE;
+    public static final int MAX_VERSION = 0xFFFF;
+
+    /** The maximum body size, regardless of the segment size. */
+    public static final int MAX_BODY_LENGTH = 32 * 1024 * 1024;
+
+    public static final int CRC_OFFSET = RecordHeaderEncoder.crcEncodingOffset();
+    public static final int LENGTH_OFFSET = RecordHeaderEncoder.lengthEncodingOffset();
+    static final int TYPE_OFFSET = RecordHeaderEncoder.recordTypeEncodingOffset();
+    static final int FLAGS_OFFSET = RecordHeaderEncoder.flagsEncodingOffset();
+    public static final int SYNCED_POSITION_OFFSET = HEADER_LENGTH + BatchEncoder.syncedPositionEncodingOffset();
+
+    private static final int ALIGNMENT = 8;
+    private static final int VERSION_OFFSET = RecordHeaderEncoder.bodyVersionEncodingOffset();
+    private static final int RESERVED_OFFSET = RecordHeaderEncoder.reservedEncodingOffset();
+    private static final int TIMESTAMP_OFFSET = RecordHeaderEncoder.timestampMsEncodingOffset();
+    private static final short ENDS_GROUP = 1;
+
+    private JournalRecordFormat() {}
+
+    /** Length of a record in the log: header, body and zeros up to the next multiple of 8. */
+    public static int recordLength(int bodyLength) {
+        return HEADER_LENGTH + bodyLength + ALIGNMENT - 1 & -ALIGNMENT;
+    }
+
+    /** Writes a header without its checksum and flags, and zeros into the padding. */
+    public static void start(MutableDirectBuffer buffer, int offset, int type, int version, int bodyLength) {
+        // Zero the last word first: part of it is padding, and the body overwrites the rest.
+        buffer.putLong(offset + recordLength(bodyLength) - ALIGNMENT, 0);
+        buffer.putInt(offset + LENGTH_OFFSET, bodyLength);
+        buffer.putShort(offset + TYPE_OFFSET, (short) type);
+        buffer.putShort(offset + VERSION_OFFSET, (short) version);
+        buffer.putShort(offset + FLAGS_OFFSET, (short) 0);
+        buffer.putShort(offset + RESERVED_OFFSET, (short) 0);
+    }
+
+    public static void putTimestampMs(MutableDirectBuffer buffer, int offset, long timestampMs) {
+        buffer.putLong(offset + TIMESTAMP_OFFSET, timestampMs);
+    }
+
+    public static void putEndsGroup(MutableDirectBuffer buffer, int offset) {
+        buffer.putShort(offset + FLAGS_OFFSET, ENDS_GROUP);
+    }
+
+    public static int bodyLength(DirectBuffer buffer, int offset) {
+        return buffer.getInt(offset + LENGTH_OFFSET);
+    }
+
+    public static short type(DirectBuffer buffer, int offset) {
+        return buffer.getShort(offset + TYPE_OFFSET);
+    }
+
+    public static int version(DirectBuffer buffer, int offset) {
+        return buffer.getShort(offset + VERSION_OFFSET) & 0xFFFF;
+    }
+
+    public static long timestampMs(DirectBuffer buffer, int offset) {
+        return buffer.getLong(offset + TIMESTAMP_OFFSET);
+    }
+
+    /**
+     * Whether the type, flags and reserved field of a header have legal values. Only the checksum can verify the rest.
+     */
+    public static boolean isPlausible(DirectBuffer buffer, int offset) {
+        short type = type(buffer, offset);
+        int flags = buffer.getShort(offset + FLAGS_OFFSET);
+        return (type > 0 || type == TYPE_BATCH)
+                && (flags == 0 || flags == ENDS_GROUP)
+                && buffer.getShort(offset + RESERVED_OFFSET) == 0;
+    }
+
+    public static boolean endsGroup(DirectBuffer buffer, int offset) {
+        return (buffer.getShort(offset + FLAGS_OFFSET) & ENDS_GROUP) != 0;
+    }
+}

@@ -1,0 +1,221 @@
+package io.epona.journal.segment;
+
+import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.timing.JournalThreading;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes dropped segments, oldest first, recycling some and deleting the others. The directory is synced after each
+ * removal, so that a crash leaves no gap in the log, and before a recycled file is modified, so that it never reappears
+ * as a segment. Failures are retried. Pipeline thread only, except for {@link #pin}.
+ */
+public final class JournalSegmentRecycler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(JournalSegmentRecycler.class);
+    private static final int ZEROS_LENGTH = 1024 * 1024;
+    /**
+     * How long to wait before requesting an fsync: a growing log is synced anyway, and an extra fsync stalls the
+     * writer.
+     */
+    private static final long DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * How many segments may wait instead of being deleted. Deleting can take as long as writing, and a fast-growing log
+     * will soon recycle them.
+     */
+    private static final int SURPLUS_LIMIT = 3;
+
+    private final StorageDirectory disk;
+    private final int segmentLength;
+    private final int spareSegments;
+    private final SpareSegmentPool pool;
+    private final LongConsumer syncRequest;
+    private final JournalThreading scheduling;
+    private final ArrayDeque<DroppedSegment> waiting = new ArrayDeque<>();
+    /** Whether the oldest waiting segment is renamed or deleted, but the directory is not synced yet. */
+    private boolean isRenamed;
+
+    private boolean isShortOfRoom;
+    private String spareName;
+    private long warnedBase = -1;
+
+    // Guarded by this
+    private int pinCount;
+    private long dropCount;
+
+    /** @param syncRequest requests an fsync of the log up to a position */
+    public JournalSegmentRecycler(
+            StorageDirectory disk,
+            int segmentLength,
+            int spareSegments,
+            SpareSegmentPool pool,
+            LongConsumer syncRequest,
+            JournalThreading scheduling) {
+        this.scheduling = scheduling;
+        this.disk = disk;
+        this.segmentLength = segmentLength;
+        this.spareSegments = spareSegments;
+        this.pool = pool;
+        this.syncRequest = syncRequest;
+    }
+
+    public boolean isWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    public void add(DroppedSegment segment) {
+        waiting.add(segment);
+    }
+
+    /**
+     * Removes the segments that are due.
+     *
+     * @param syncedPosition how far the log has been synced
+     * @param isUrgent whether every eligible segment must be removed immediately
+     * @return the nanoseconds until the next attempt, or {@link DiskFullSegmentReserve#NOTHING_TO_DO}
+     */
+    public long step(long syncedPosition, boolean isUrgent) {
+        isShortOfRoom = isUrgent;
+        while (!waiting.isEmpty() && waiting.peek().syncTarget <= syncedPosition) {
+            long leftNs = isUrgent || isKept(waiting.peek()) || waiting.size() > SURPLUS_LIMIT ? 0 : remainingDelayNs();
+            if (leftNs > 0) {
+                return leftNs;
+            }
+            if (!tryDrop()) {
+                return DiskFullSegmentReserve.RETRY_NS;
+            }
+        }
+        return waiting.isEmpty() ? DiskFullSegmentReserve.NOTHING_TO_DO : awaitSync(isUrgent);
+    }
+
+    /** Recycles an eligible segment if no recycled spare is left, which is faster than creating a file. */
+    public void refill(long syncedPosition) {
+        if (pool.recycledCount() == 0
+                && !waiting.isEmpty()
+                && waiting.peek().syncTarget <= syncedPosition
+                && isKept(waiting.peek())) {
+            tryDrop();
+        }
+    }
+
+    /**
+     * Suspends removals unless they are urgent. Any thread; blocks while a segment is being removed.
+     *
+     * @return an action that releases the pin and returns whether nothing was removed
+     */
+    public synchronized BooleanSupplier pin() {
+        pinCount++;
+        long before = dropCount;
+        return () -> unpin(before);
+    }
+
+    private synchronized boolean unpin(long dropCountBefore) {
+        pinCount--;
+        return dropCount == dropCountBefore;
+    }
+
+    private synchronized boolean tryDrop() {
+        if (pinCount > 0 && !isShortOfRoom) {
+            return false;
+        }
+        dropCount++;
+        try {
+            drop(waiting.peek());
+            waiting.remove();
+            return true;
+        } catch (IOException e) {
+            warn(waiting.peek(), e);
+            return false;
+        }
+    }
+
+    private long awaitSync(boolean isUrgent) {
+        long leftNs = isUrgent ? 0 : remainingDelayNs();
+        if (leftNs > 0) {
+            return leftNs;
+        }
+        syncRequest.accept(waiting.peek().syncTarget);
+        return DiskFullSegmentReserve.NOTHING_TO_DO;
+    }
+
+    /** How much longer the oldest segment may wait. */
+    private long remainingDelayNs() {
+        return waiting.peek().droppedAtNs + DELAY_NS - scheduling.nanoTime();
+    }
+
+    /** Logs once per segment, however often it is retried. */
+    private void warn(DroppedSegment segment, IOException cause) {
+        if (segment.base != warnedBase) {
+            warnedBase = segment.base;
+            LOGGER.warn(
+                    "segment cannot be dropped, will try again: directory={} segment={}",
+                    disk,
+                    SegmentHeader.fileName(segment.base),
+                    cause);
+        }
+    }
+
+    private void drop(DroppedSegment segment) throws IOException {
+        if (!isRenamed) {
+            spareName = isKept(segment) ? pool.nextName() : null;
+            if (spareName != null) {
+                disk.rename(SegmentHeader.fileName(segment.base), spareName);
+            } else {
+                disk.delete(SegmentHeader.fileName(segment.base));
+            }
+            isRenamed = true;
+        }
+        disk.sync();
+        isRenamed = false;
+        if (spareName != null) {
+            recycle(segment);
+        }
+    }
+
+    private boolean isKept(DroppedSegment segment) {
+        boolean isWanted = pool.recycledCount() < spareSegments
+                // If the file were deleted, another process might take the space before the reserve does.
+                || isShortOfRoom && pool.count() < DiskFullSegmentReserve.COUNT;
+        return segment.length == segmentLength && isWanted;
+    }
+
+    private void recycle(DroppedSegment segment) throws IOException {
+        try (DiskFile file = disk.open(spareName)) {
+            // The rest may be sparse, and a spare must be fully allocated. This also erases data from an earlier use.
+            clear(file, (int) (segment.recordEnd - segment.base), segment.length);
+        } catch (IOException e) {
+            LOGGER.warn("spare segment cannot be written: directory={} file={}", disk, spareName, e);
+            disk.delete(spareName);
+            return;
+        }
+        pool.add(new SpareSegmentPool.Spare(spareName, segment.base));
+        SpareSegmentPool.Spare surplus = pool.takeSurplus(Math.max(spareSegments, DiskFullSegmentReserve.COUNT));
+        if (surplus != null) {
+            disk.delete(surplus.name());
+        }
+    }
+
+    private static void clear(DiskFile file, int from, int to) throws IOException {
+        ByteBuffer zeros = ByteBuffer.allocate(Math.min(ZEROS_LENGTH, to - from));
+        for (int offset = from; offset < to; offset += zeros.capacity()) {
+            file.write(offset, zeros.clear().limit(Math.min(zeros.capacity(), to - offset)));
+            file.force();
+        }
+    }
+
+    /**
+     * A segment to remove.
+     *
+     * @param recordEnd the end of its records
+     * @param syncTarget how far the log must be synced first
+     * @param droppedAtNs when it was dropped, by {@link JournalThreading#nanoTime()}
+     */
+    public record DroppedSegment(long base, int length, long recordEnd, long syncTarget, long droppedAtNs) {}
+}

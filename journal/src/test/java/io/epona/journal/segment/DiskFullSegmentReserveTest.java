@@ -1,0 +1,46 @@
+package io.epona.journal.segment;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.journal.SimulatedDisk;
+import io.epona.journal.TestJournal;
+import io.epona.journal.timing.JournalThreading;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When files of zeros are written, and when not. */
+class DiskFullSegmentReserveTest {
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final SpareSegmentPool pool = new SpareSegmentPool(List.of());
+    private final DiskFullSegmentReserve reserve =
+            new DiskFullSegmentReserve(disk, TestJournal.SEGMENT_LENGTH, pool, false, JournalThreading.THREADED);
+
+    private void fill() {
+        while (reserve.step(false) == 0) {}
+        assertEquals(DiskFullSegmentReserve.COUNT, pool.count());
+    }
+
+    @Test
+    void shouldNotPreallocateIfADroppedSegmentCanBeRecycled() {
+        fill();
+        pool.take();
+
+        assertTrue(reserve.step(false) > 0);
+        assertFalse(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
+
+        pool.add(new SpareSegmentPool.Spare(pool.nextName(), 0));
+        assertEquals(DiskFullSegmentReserve.NOTHING_TO_DO, reserve.step(false));
+    }
+
+    @Test
+    void shouldPreallocateAtOnceIfNoSpareIsLeft() {
+        fill();
+        pool.take();
+        reserve.step(false);
+        pool.take();
+
+        assertEquals(0, reserve.step(false));
+    }
+}

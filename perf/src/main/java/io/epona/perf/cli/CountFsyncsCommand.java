@@ -1,0 +1,62 @@
+package io.epona.perf.cli;
+
+import io.epona.perf.load.BenchmarkRawMeasurements;
+import io.epona.perf.load.BenchmarkLoadRun;
+import io.epona.perf.machine.FsyncSyscallCounter;
+import io.epona.perf.provider.BenchmarkBrokerProcess;
+import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.report.BenchmarkNumberFormat;
+import io.epona.perf.report.BenchmarkTextTable;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code syncs} command: counts a broker's fsyncs and related system calls. */
+@Command(
+        name = "syncs",
+        sortOptions = false,
+        description = "Runs a workload under strace and reports the broker's write and sync system calls"
+                + " per message. This exposes a broker that claims durability but never syncs."
+                + " Throughput and latency"
+                + " are meaningless in this run, because strace slows the broker down.")
+final class CountFsyncsCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BenchmarkTargetOptions target;
+
+    @Mixin
+    private BenchmarkWorkloadOptions workload;
+
+    @Override
+    public Integer call() throws Exception {
+        try (BenchmarkTarget opened = target.open()) {
+            BenchmarkBrokerProcess broker = opened.broker()
+                    .orElseThrow(() -> new PerfCommandException(
+                            PerfExitCode.USAGE, "syncs requires a broker started by the harness", null));
+            int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+            BenchmarkRawMeasurements outcome;
+            Map<String, Long> calls;
+            try (FsyncSyscallCounter trace = FsyncSyscallCounter.start(broker.pid(), target.data())) {
+                outcome =
+                        new BenchmarkLoadRun(opened.connector(workload.isXa()), workload.toWorkload(), number, tick -> {}).run();
+                calls = trace.stop();
+            }
+            long sent = outcome.verification().sent();
+            BenchmarkTextTable table = new BenchmarkTextTable("system call", "calls", "for a message");
+            calls.forEach((name, count) -> table.add(
+                    List.of(name, count.toString(), BenchmarkNumberFormat.significant((double) count / Math.max(1, sent)))));
+            spec.commandLine().getOut().println(opened.name() + ": " + sent + " messages");
+            spec.commandLine().getOut().print(table.text());
+            spec.commandLine().getOut().println(outcome.verification().text());
+            spec.commandLine().getOut().flush();
+            return outcome.verification().isGood() ? PerfExitCode.DONE : PerfExitCode.NOT_VERIFIED;
+        }
+    }
+}

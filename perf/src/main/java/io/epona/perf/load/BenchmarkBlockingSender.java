@@ -1,0 +1,37 @@
+package io.epona.perf.load;
+
+import jakarta.jms.JMSException;
+
+/**
+ * Sends synchronously. A message is confirmed when the send returns; the guarantee depends on the delivery mode and the
+ * provider.
+ */
+final class BenchmarkBlockingSender implements BenchmarkSendStrategy {
+    private final BenchmarkMessageEmitter emitter;
+    private final BenchmarkSendLedger ledger;
+    private final BenchmarkLatencyRecorder latencies;
+
+    BenchmarkBlockingSender(BenchmarkMessageEmitter emitter, BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies) {
+        this.emitter = emitter;
+        this.ledger = ledger;
+        this.latencies = latencies;
+    }
+
+    @Override
+    public void send(long sequence, long intendedNs) throws JMSException {
+        ledger.sent();
+        try {
+            emitter.send(sequence, intendedNs);
+        } catch (JMSException | RuntimeException e) {
+            ledger.inDoubt(sequence);
+            throw e;
+        }
+        latencies.confirmed(intendedNs, System.nanoTime());
+        ledger.confirmed(1);
+    }
+
+    @Override
+    public void finish() {
+        // Every send was confirmed when it returned.
+    }
+}

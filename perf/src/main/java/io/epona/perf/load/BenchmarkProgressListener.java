@@ -1,0 +1,37 @@
+package io.epona.perf.load;
+
+import org.HdrHistogram.Histogram;
+
+/** Receives the progress of a run. Called on the run's thread, and must not block. */
+@FunctionalInterface
+public interface BenchmarkProgressListener {
+    /** Called about once per second. */
+    void onTick(Tick tick);
+
+    /** The phase of a run. */
+    enum Stage {
+        WARM_UP,
+        MEASURING,
+        DRAINING
+    }
+
+    /**
+     * Progress since the last tick.
+     *
+     * @param stage the current phase
+     * @param elapsedMs milliseconds since the first message
+     * @param sentPerS messages confirmed per second
+     * @param receivedPerS messages received per second
+     * @param inFlight messages confirmed but not yet received
+     * @param sends send latencies in nanoseconds; valid only during the call
+     * @param deliveries end-to-end latencies in nanoseconds; valid only during the call
+     */
+    record Tick(
+            Stage stage,
+            long elapsedMs,
+            double sentPerS,
+            double receivedPerS,
+            long inFlight,
+            Histogram sends,
+            Histogram deliveries) {}
+}

@@ -1,0 +1,73 @@
+package io.epona.perf.load;
+
+import java.util.concurrent.locks.LockSupport;
+
+/** Decides when a producer sends its next message. Confined to the producer's thread. */
+interface BenchmarkSendPacer {
+    /**
+     * Waits until the next message is due. An interrupt ends the wait.
+     *
+     * @return the intended send time, in {@link System#nanoTime} units, from which latencies are measured
+     */
+    long awaitNext();
+
+    /**
+     * Sends each message as soon as the previous one is confirmed or accepted.
+     *
+     * @param startNs time of the first message
+     */
+    static BenchmarkSendPacer closedLoop(long startNs) {
+        return () -> {
+            long nowNs = System.nanoTime();
+            if (nowNs - startNs >= 0) {
+                return nowNs;
+            }
+            awaitTime(startNs);
+            return System.nanoTime();
+        };
+    }
+
+    /**
+     * Sends on a fixed schedule. A late producer sends at once, and the delay counts as latency, which avoids
+     * coordinated omission. Only messages still unsent at the end of the warm-up are skipped, because a cold JVM is
+     * slow.
+     *
+     * @param startNs time of the first message
+     * @param measuredNs end of the warm-up
+     * @param ratePerS messages per second
+     */
+    static BenchmarkSendPacer openLoop(long startNs, long measuredNs, double ratePerS) {
+        double intervalNs = 1e9 / ratePerS;
+        long firstMeasured = (long) Math.ceil((measuredNs - startNs) / intervalNs);
+        return new BenchmarkSendPacer() {
+            private long count;
+
+            @Override
+            public long awaitNext() {
+                // Branch-free: a branch first taken at the start of the measurement would cause a deoptimization.
+                long isLeftOut = (count - firstMeasured & measuredNs - 1 - System.nanoTime()) >> Long.SIZE - 1;
+                count += firstMeasured - count & isLeftOut;
+                long dueNs = startNs + (long) (count++ * intervalNs);
+                awaitTime(dueNs);
+                return dueNs;
+            }
+        };
+    }
+
+    /**
+     * Follows one schedule until the given time, and the other afterwards.
+     *
+     * @param first the schedule to follow first
+     */
+    static BenchmarkSendPacer switchingAt(long untilNs, BenchmarkSendPacer first, BenchmarkSendPacer then) {
+        return () -> System.nanoTime() - untilNs < 0 ? first.awaitNext() : then.awaitNext();
+    }
+
+    private static void awaitTime(long timeNs) {
+        long leftNs = timeNs - System.nanoTime();
+        while (leftNs > 0 && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(leftNs);
+            leftNs = timeNs - System.nanoTime();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.epona.perf.load;
+
+import io.epona.perf.load.BenchmarkProgressListener.Stage;
+import io.epona.perf.load.BenchmarkProgressListener.Tick;
+import java.util.concurrent.TimeUnit;
+
+/** Samples the counters of a run: once per second for the watcher, and at both ends of the measurement interval. */
+final class BenchmarkThroughputMeter {
+    static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final BenchmarkClients clients;
+    private final BenchmarkLatencyRecorder latencies;
+    private final BenchmarkInFlightLimiter flow;
+    private final BenchmarkProgressListener watcher;
+    private final long startNs;
+    private Reading last;
+
+    /** The counters at one moment. */
+    record Reading(long atNs, long confirmed, long received) {
+        double seconds(Reading earlier) {
+            return Math.max(1, atNs - earlier.atNs) / 1e9;
+        }
+
+        double sentPerS(Reading earlier) {
+            return (confirmed - earlier.confirmed) / seconds(earlier);
+        }
+
+        double receivedPerS(Reading earlier) {
+            return (received - earlier.received) / seconds(earlier);
+        }
+    }
+
+    BenchmarkThroughputMeter(
+            BenchmarkClients clients,
+            BenchmarkLatencyRecorder latencies,
+            BenchmarkInFlightLimiter flow,
+            BenchmarkProgressListener watcher,
+            long startNs) {
+        this.clients = clients;
+        this.latencies = latencies;
+        this.flow = flow;
+        this.watcher = watcher;
+        this.startNs = startNs;
+        last = read();
+    }
+
+    Reading read() {
+        return new Reading(System.nanoTime(), clients.confirmedCount(), clients.receivedCount());
+    }
+
+    /** When the next tick is due. */
+    long nextTickNs() {
+        return last.atNs() + TICK_NS;
+    }
+
+    void tick(Stage stage) {
+        Reading now = read();
+        watcher.onTick(new Tick(
+                stage,
+                TimeUnit.NANOSECONDS.toMillis(now.atNs() - startNs),
+                now.sentPerS(last),
+                now.receivedPerS(last),
+                flow.inFlight(),
+                latencies.takeSends(stage),
+                latencies.takeDeliveries(stage)));
+        last = now;
+    }
+}

@@ -1,0 +1,75 @@
+package io.epona.perf.load;
+
+import jakarta.jms.JMSException;
+
+/** Sends in fixed-size transactions. A message is confirmed when its commit returns. */
+final class BenchmarkTransactedSender implements BenchmarkSendStrategy {
+    private final BenchmarkTransaction transaction;
+    private final BenchmarkMessageEmitter emitter;
+    private final BenchmarkSendLedger ledger;
+    private final BenchmarkLatencyRecorder latencies;
+    private final long[] intended;
+    private int count;
+    private long nextSequence;
+
+    BenchmarkTransactedSender(
+            BenchmarkTransaction transaction,
+            BenchmarkMessageEmitter emitter,
+            BenchmarkSendLedger ledger,
+            BenchmarkLatencyRecorder latencies,
+            int batch) {
+        this.transaction = transaction;
+        this.emitter = emitter;
+        this.ledger = ledger;
+        this.latencies = latencies;
+        intended = new long[batch];
+    }
+
+    @Override
+    public void send(long sequence, long intendedNs) throws JMSException {
+        if (count == 0) {
+            transaction.begin();
+        }
+        ledger.sent();
+        intended[count++] = intendedNs;
+        nextSequence = sequence + 1;
+        try {
+            emitter.send(sequence, intendedNs);
+        } catch (JMSException | RuntimeException e) {
+            markBatchInDoubt();
+            throw e;
+        }
+        if (count == intended.length) {
+            commit();
+        }
+    }
+
+    @Override
+    public void finish() throws JMSException {
+        if (count > 0) {
+            commit();
+        }
+    }
+
+    private void commit() throws JMSException {
+        try {
+            transaction.commit();
+        } catch (JMSException | RuntimeException e) {
+            markBatchInDoubt();
+            throw e;
+        }
+        long nowNs = System.nanoTime();
+        for (int i = 0; i < count; i++) {
+            latencies.confirmed(intended[i], nowNs);
+        }
+        ledger.confirmed(count);
+        count = 0;
+    }
+
+    private void markBatchInDoubt() {
+        for (long sequence = nextSequence - count; sequence < nextSequence; sequence++) {
+            ledger.inDoubt(sequence);
+        }
+        count = 0;
+    }
+}

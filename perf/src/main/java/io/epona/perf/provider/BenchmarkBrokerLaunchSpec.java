@@ -1,0 +1,61 @@
+package io.epona.perf.provider;
+
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.peer.ThirdPartyBrokerMain;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Specifies how to start a broker.
+ *
+ * @param command the command line
+ * @param settings the settings that affect performance, for the result file
+ * @param others command lines of the other cluster nodes. Nodes have consecutive client ports, and only the leader
+ *     listens
+ * @param readyText text that a node prints once all are in sync; empty if the first client connection implies that
+ */
+record BenchmarkBrokerLaunchSpec(
+        List<String> command, Map<String, Object> settings, List<List<String>> others, String readyText) {
+    private static final int FLAGS_SINCE = 24;
+
+    /** For a single-process broker. */
+    BenchmarkBrokerLaunchSpec(List<String> command, Map<String, Object> settings) {
+        this(command, settings, List.of(), "");
+    }
+
+    /** One command line per node. */
+    List<List<String>> commands() {
+        List<List<String>> commands = new ArrayList<>(List.of(command));
+        commands.addAll(others);
+        return commands;
+    }
+
+    /** The start of a command line: this JVM's java, options, and the class path. */
+    static List<String> java(List<String> options, List<Path> classPath) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        if (Runtime.version().feature() >= FLAGS_SINCE) {
+            // Netty loads native libraries and uses sun.misc.Unsafe, of which these JDKs warn.
+            command.add("--enable-native-access=ALL-UNNAMED");
+            command.add("--sun-misc-unsafe-memory-access=allow");
+        }
+        command.addAll(options);
+        command.add("-cp");
+        command.add(classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
+        return command;
+    }
+
+    /** As {@link #java}, for a broker that {@link ThirdPartyBrokerMain} starts. */
+    static List<String> peer(List<String> options, List<Path> jars, String... arguments) {
+        List<Path> classPath = new ArrayList<>(jars);
+        classPath.add(BenchmarkMachineDescription.codeLocation());
+        List<String> command = java(options, classPath);
+        command.add(ThirdPartyBrokerMain.class.getName());
+        command.addAll(List.of(arguments));
+        return command;
+    }
+}

@@ -1,0 +1,49 @@
+package io.epona.perf.provider;
+
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Isolates a provider's client from the harness and its libraries to avoid version conflicts. Only {@code jakarta.jms}
+ * is shared.
+ */
+final class BenchmarkProviderClassLoader extends URLClassLoader {
+    private static final String SHARED = "jakarta.jms.";
+
+    private static final Map<List<Path>, BenchmarkProviderClassLoader> LOADERS = new ConcurrentHashMap<>();
+
+    private final ClassLoader harness = BenchmarkProviderClassLoader.class.getClassLoader();
+
+    private BenchmarkProviderClassLoader(List<Path> jars) {
+        super("provider", urls(jars), ClassLoader.getPlatformClassLoader());
+    }
+
+    /**
+     * Returns the cached loader for these jars, so that connecting to the next broker does not load the client again.
+     */
+    static BenchmarkProviderClassLoader of(List<Path> jars) {
+        return LOADERS.computeIfAbsent(List.copyOf(jars), BenchmarkProviderClassLoader::new);
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean isResolved) throws ClassNotFoundException {
+        return name.startsWith(SHARED) ? harness.loadClass(name) : super.loadClass(name, isResolved);
+    }
+
+    private static URL[] urls(List<Path> jars) {
+        URL[] urls = new URL[jars.size()];
+        for (int i = 0; i < urls.length; i++) {
+            try {
+                urls[i] = jars.get(i).toUri().toURL();
+            } catch (MalformedURLException e) {
+                throw new IllegalArgumentException("not a path of a jar: path=" + jars.get(i), e);
+            }
+        }
+        return urls;
+    }
+}

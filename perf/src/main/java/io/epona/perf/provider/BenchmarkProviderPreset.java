@@ -1,0 +1,62 @@
+package io.epona.perf.provider;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A built-in description of a JMS provider: its jars, connection factory and broker launch. Stateless. */
+public interface BenchmarkProviderPreset {
+    /** The name used on the command line. */
+    String name();
+
+    /** A one-line description of the provider and its settings. */
+    String description();
+
+    /** The client and broker jars, downloaded if necessary. */
+    List<Path> jars() throws BenchmarkProviderException;
+
+    /** The URL of a broker that was started with this port. */
+    String url(int port);
+
+    /** The specification of a connection factory for the URL. */
+    BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException;
+
+    /**
+     * The name of the XAConnectionFactory class.
+     *
+     * @throws BenchmarkProviderException if the provider does not support XA
+     */
+    default String xaFactoryClass() throws BenchmarkProviderException {
+        throw new BenchmarkProviderException("provider has no XA: name=" + name());
+    }
+
+    /** The number of consecutive ports that the broker needs. */
+    default int portCount() {
+        return 1;
+    }
+
+    /** Whether the harness can start a broker itself. */
+    default boolean isStartable() {
+        return true;
+    }
+
+    /**
+     * Returns a preset that starts the broker with these additional settings.
+     *
+     * @throws BenchmarkProviderException if the preset does not support settings
+     */
+    default BenchmarkProviderPreset with(Map<String, String> settings) throws BenchmarkProviderException {
+        if (settings.isEmpty()) {
+            return this;
+        }
+        throw new BenchmarkProviderException("provider takes no settings: name=" + name() + " settings=" + settings);
+    }
+
+    /**
+     * Writes the broker's configuration to {@code directory}, also its data directory, and returns how to start it.
+     *
+     * @throws BenchmarkProviderException if the broker must be started manually
+     */
+    BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException;
+}

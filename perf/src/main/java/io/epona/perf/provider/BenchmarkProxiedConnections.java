@@ -1,0 +1,67 @@
+package io.epona.perf.provider;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Creates connections that each pass through their own proxy and can be cut individually. Each has its own factory,
+ * because a client may share one socket among connections to the same address. Not thread-safe.
+ */
+public final class BenchmarkProxiedConnections implements BenchmarkConnectionSupplier, AutoCloseable {
+    private static final Pattern ADDRESS = Pattern.compile("(?<=//)(\\[[^]]+]|[^/:?,]+):(\\d+)");
+
+    private final BenchmarkConnectionFactorySpec spec;
+    private final InetSocketAddress broker;
+    private final List<DisconnectingProxy> detours = new ArrayList<>();
+
+    BenchmarkProxiedConnections(BenchmarkConnectionFactorySpec spec) throws BenchmarkProviderException {
+        this.spec = spec;
+        Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
+        if (!matcher.find()) {
+            throw new BenchmarkProviderException("cutting connections requires a URL with a host and a port: url=" + spec.url());
+        }
+        broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
+    }
+
+    @Override
+    public Connection connect() throws JMSException {
+        try {
+            DisconnectingProxy detour = new DisconnectingProxy(broker);
+            detours.add(detour);
+            String url = ADDRESS.matcher(spec.url()).replaceFirst("127.0.0.1:" + detour.port());
+            return spec.withUrl(url).create().createConnection();
+        } catch (IOException | BenchmarkProviderException e) {
+            JMSException failed = new JMSException("cannot connect through proxy: broker=" + broker + " problem=" + e);
+            failed.initCause(e);
+            throw failed;
+        }
+    }
+
+    /** The number of connections. */
+    public int count() {
+        return detours.size();
+    }
+
+    /** Cuts one connection off from the broker, until {@link #restore}. */
+    public void cut(int index) {
+        detours.get(index).cut();
+    }
+
+    /** Lets all connections reach the broker again. */
+    public void restore() {
+        detours.forEach(DisconnectingProxy::restore);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DisconnectingProxy detour : detours) {
+            detour.close();
+        }
+    }
+}

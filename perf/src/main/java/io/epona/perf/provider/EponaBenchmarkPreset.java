@@ -1,0 +1,129 @@
+package io.epona.perf.provider;
+
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Epona as {@code epona run} starts it. */
+final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
+    /** Set by the launcher: Epona's class path, {@code directory/*} for all jars of a directory. */
+    private static final String JARS = "epona.perf.jars";
+
+    /** Set by the launcher: the JVM option with which it starts Epona. */
+    private static final String OPTIONS = "epona.perf.options";
+
+    private static final String SERVER = "jms-provider/server/target";
+
+    private final Map<String, String> settings;
+
+    /** Uses the default settings. */
+    EponaBenchmarkPreset() {
+        this(Map.of());
+    }
+
+    private EponaBenchmarkPreset(Map<String, String> settings) {
+        this.settings = settings;
+    }
+
+    @Override
+    public String name() {
+        return "epona";
+    }
+
+    @Override
+    public String description() {
+        return "Epona of this checkout, as `epona run` starts it: fsync";
+    }
+
+    @Override
+    public List<Path> jars() throws BenchmarkProviderException {
+        String set = System.getProperty(JARS);
+        List<Path> jars = new ArrayList<>();
+        try {
+            for (String entry : (set == null ? builtBeside() : set).split(File.pathSeparator)) {
+                if (entry.endsWith("/*")) {
+                    jars.addAll(MavenArtifactDownloader.list(Path.of(entry.substring(0, entry.length() - 2))));
+                } else {
+                    jars.add(Path.of(entry));
+                }
+            }
+        } catch (IOException e) {
+            throw new BenchmarkProviderException("Epona's jars not readable: " + JARS + "=" + set + " problem=" + e, e);
+        }
+        return jars;
+    }
+
+    /** The server's class path in the build output of the checkout that contains this class. */
+    private static String builtBeside() throws BenchmarkProviderException {
+        for (Path up = BenchmarkMachineDescription.codeLocation(); up != null; up = up.getParent()) {
+            Path server = up.resolve(SERVER);
+            if (Files.isDirectory(server.resolve("lib"))) {
+                return server.resolve("classes") + File.pathSeparator + server.resolve("lib") + "/*";
+            }
+        }
+        throw new BenchmarkProviderException("Epona's jars not found; build Epona or specify them with -D" + JARS
+                + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + BenchmarkMachineDescription.codeLocation());
+    }
+
+    @Override
+    public String url(int port) {
+        return "epona://127.0.0.1:" + port;
+    }
+
+    @Override
+    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
+        return BenchmarkConnectionFactorySpec.of(jars(), "io.epona.jms.EponaConnectionFactory", url);
+    }
+
+    @Override
+    public String xaFactoryClass() {
+        return "io.epona.jms.EponaXAConnectionFactory";
+    }
+
+    /** @param further additional settings, by their keys in the configuration file */
+    @Override
+    public BenchmarkProviderPreset with(Map<String, String> further) {
+        return new EponaBenchmarkPreset(Map.copyOf(further));
+    }
+
+    @Override
+    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+        List<String> command = command(List.of(), directory.resolve("data"), port);
+        Map<String, Object> described = new LinkedHashMap<>(settings());
+        if (!settings.isEmpty()) {
+            Path file = directory.resolve("settings");
+            Files.write(
+                    file,
+                    settings.entrySet().stream()
+                            .map(each -> each.getKey() + "=" + each.getValue())
+                            .toList());
+            command.addAll(List.of("--config", file.toString()));
+            described.putAll(settings);
+        }
+        return new BenchmarkBrokerLaunchSpec(command, described);
+    }
+
+    /** Returns the command line that starts a broker. The caller may append options. */
+    List<String> command(List<String> flags, Path data, int port) throws BenchmarkProviderException {
+        List<String> options = new ArrayList<>(List.of(options()));
+        options.addAll(flags);
+        List<String> command = BenchmarkBrokerLaunchSpec.java(options, jars());
+        command.addAll(List.of("io.epona.server.cli.EponaCli", "run", "--until-stdin-ends"));
+        command.addAll(List.of("--port", Integer.toString(port), "--data", data.toString()));
+        return command;
+    }
+
+    private static String options() {
+        return System.getProperty(OPTIONS, "-XX:+ExitOnOutOfMemoryError");
+    }
+
+    Map<String, Object> settings() {
+        return Map.of("durability", "fsync", "jvm", options().startsWith("@") ? "the launcher's" : options());
+    }
+}

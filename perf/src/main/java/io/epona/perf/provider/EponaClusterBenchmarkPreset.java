@@ -1,0 +1,74 @@
+package io.epona.perf.provider;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A three-node Epona cluster on this machine. */
+final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
+    private static final int NODES = 3;
+    /** Consecutive ports that each node uses for cluster traffic. */
+    private static final int MEMBER_PORTS = 5;
+
+    /** JVM flags that the launcher passes to a cluster node, because Aeron uses JDK internals. */
+    private static final List<String> FLAGS = List.of(
+            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED");
+
+    private final EponaBenchmarkPreset single = new EponaBenchmarkPreset();
+
+    @Override
+    public String name() {
+        return "epona-cluster";
+    }
+
+    @Override
+    public String description() {
+        return "Epona of this checkout as a cluster of " + NODES + " nodes on this machine";
+    }
+
+    @Override
+    public List<Path> jars() throws BenchmarkProviderException {
+        return single.jars();
+    }
+
+    @Override
+    public int portCount() {
+        return NODES + NODES * MEMBER_PORTS;
+    }
+
+    @Override
+    public String url(int port) {
+        return "epona://" + hosts(port, 1);
+    }
+
+    /** One address per node, with ports {@code distance} apart. */
+    private static String hosts(int port, int distance) {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> "127.0.0.1:" + (port + node * distance))
+                .collect(Collectors.joining(","));
+    }
+
+    @Override
+    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
+        return single.factory(url);
+    }
+
+    @Override
+    public String xaFactoryClass() {
+        return single.xaFactoryClass();
+    }
+
+    @Override
+    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException {
+        List<List<String>> commands = new ArrayList<>();
+        for (int node = 0; node < NODES; node++) {
+            List<String> command = single.command(FLAGS, directory.resolve("node" + node), port + node);
+            command.addAll(List.of(
+                    "--cluster-node", Integer.toString(node), "--cluster-members", hosts(port + NODES, MEMBER_PORTS)));
+            commands.add(command);
+        }
+        return new BenchmarkBrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, NODES), "");
+    }
+}

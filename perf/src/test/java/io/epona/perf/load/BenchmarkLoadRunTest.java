@@ -1,0 +1,142 @@
+package io.epona.perf.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.perf.workload.MessageSizeDistribution;
+import io.epona.perf.workload.BenchmarkConsumerSettings;
+import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
+import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.BenchmarkDestinationSettings;
+import io.epona.perf.workload.BenchmarkDurationSettings;
+import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.Workloads;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each kind of workload, briefly, against a real broker. */
+@Tag("slow")
+class BenchmarkLoadRunTest extends BrokerTest {
+    private static final int MESSAGES = 300;
+
+    static Stream<Arguments> shouldDeliverAll() {
+        Workloads small = Workloads.of(MESSAGES);
+        BenchmarkConsumerSettings three = new BenchmarkConsumerSettings(3, Acknowledge.AUTO, 1, true, false);
+        return Stream.of(
+                Arguments.of("closed loop", small),
+                Arguments.of("window", small.with(new BenchmarkProducerSettings(2, 0, 16, 0, true, 0))),
+                Arguments.of(
+                        "transacted",
+                        small.with(new BenchmarkProducerSettings(1, 0, 0, 7, true, 0))
+                                .with(new BenchmarkConsumerSettings(1, Acknowledge.TRANSACTED, 7, false, false))),
+                Arguments.of(
+                        "transactions above the in-flight limit",
+                        small.with(new BenchmarkProducerSettings(2, 0, 0, 100, true, 50))),
+                Arguments.of("XA", small.xa(1)),
+                Arguments.of("XA in batches", small.xa(7)),
+                Arguments.of(
+                        "CLIENT acknowledgement",
+                        small.with(new BenchmarkConsumerSettings(1, Acknowledge.CLIENT, 10, false, false))),
+                Arguments.of("DUPS_OK", small.with(new BenchmarkConsumerSettings(1, Acknowledge.DUPS_OK, 1, true, false))),
+                Arguments.of("receive", small.with(new BenchmarkConsumerSettings(2, Acknowledge.AUTO, 1, false, false))),
+                Arguments.of(
+                        "non-persistent",
+                        small.with(new BenchmarkProducerSettings(3, 0, 0, 0, false, 100)).with(three)),
+                Arguments.of(
+                        "topic", small.with(new BenchmarkDestinationSettings(true, 2)).with(three)),
+                Arguments.of(
+                        "topic with selectors",
+                        small.with(new BenchmarkDestinationSettings(true, 1))
+                                .with(new BenchmarkConsumerSettings(3, Acknowledge.AUTO, 1, true, true))),
+                Arguments.of(
+                        "queues with selectors",
+                        small.with(new BenchmarkDestinationSettings(false, 2))
+                                .with(new BenchmarkConsumerSettings(4, Acknowledge.AUTO, 1, true, true))),
+                Arguments.of(
+                        "many queues",
+                        small.with(new BenchmarkDestinationSettings(false, 50)).with(three)),
+                Arguments.of(
+                        "sizes and priorities",
+                        small.with(new BenchmarkMessageSettings(
+                                MessageSizeDistribution.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
+                Arguments.of(
+                        "customers",
+                        small.with(new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 0, 5))),
+                Arguments.of(
+                        "groups", small.with(new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 5))),
+                Arguments.of("open loop", small.with(new BenchmarkProducerSettings(2, 2_000, 0, 0, true, 0))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource
+    void shouldDeliverAll(String kind, Workloads workload) throws Exception {
+        BenchmarkRawMeasurements outcome = run(workload.build());
+
+        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        assertEquals(MESSAGES, outcome.verification().sent());
+        assertEquals(
+                MESSAGES * workload.build().deliveriesPerMessage(),
+                outcome.verification().received());
+        assertEquals(MESSAGES, outcome.sends().getTotalCount());
+        assertEquals(outcome.verification().received(), outcome.deliveries().getTotalCount());
+        assertTrue(outcome.rates().sentPerS() > 0);
+    }
+
+    @Test
+    void shouldDrainABacklog() throws Exception {
+        BenchmarkRawMeasurements outcome = run(Workloads.of(MESSAGES)
+                .with(new BenchmarkDurationSettings(0, 20_000, MESSAGES, true, 3_000))
+                .build());
+
+        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        assertEquals(MESSAGES, outcome.verification().received());
+        assertTrue(outcome.rates().drainedPerS() > 0);
+        assertEquals(0, outcome.rates().receivedPerS());
+        assertEquals(0, outcome.deliveries().getTotalCount());
+    }
+
+    @Test
+    void shouldMeasureOnlySendsScheduledAfterTheWarmUp() throws Exception {
+        BenchmarkRawMeasurements outcome = run(Workloads.of(0)
+                .with(new BenchmarkProducerSettings(1, 200, 0, 0, false, 0))
+                .with(new BenchmarkDurationSettings(500, 500, 0, false, 3_000))
+                .build());
+
+        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        // On a busy machine the schedule may be cut short at its end.
+        assertTrue(outcome.sends().getTotalCount() <= 100, outcome.sends().toString());
+        long warmUp = outcome.verification().sent() - outcome.sends().getTotalCount();
+        assertTrue(warmUp > 100, "the warm-up begins in a hurry: sent=" + warmUp);
+        assertEquals(outcome.sends().getTotalCount(), outcome.deliveries().getTotalCount());
+    }
+
+    @Test
+    void shouldWarmUpAnOpenLoopOfLargeTransactions() throws Exception {
+        BenchmarkRawMeasurements outcome = run(Workloads.of(0)
+                .with(new BenchmarkProducerSettings(1, 2_000, 0, 1_200, true, 0))
+                .with(new BenchmarkDurationSettings(500, 1_000, 0, false, 3_000))
+                .build());
+
+        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        // Regardless of how long a transaction begun in that second took to commit.
+        assertEquals(outcome.sends().getTotalCount(), outcome.rates().sentPerS());
+    }
+
+    @Test
+    void shouldMarkARateThatItMissed() throws Exception {
+        BenchmarkRawMeasurements outcome = run(Workloads.of(0)
+                .with(new BenchmarkProducerSettings(1, 50_000_000, 0, 0, true, 0))
+                .with(new BenchmarkDurationSettings(0, 500, 0, false, 3_000))
+                .build());
+
+        assertTrue(outcome.rates().isMissed(), outcome.rates().toString());
+        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        // The schedule does not wait: messages sent at the end are late by nearly the whole run.
+        assertTrue(outcome.sends().getMaxValue() > 300_000_000L);
+    }
+}

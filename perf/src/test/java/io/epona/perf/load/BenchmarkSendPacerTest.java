@@ -1,0 +1,61 @@
+package io.epona.perf.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class BenchmarkSendPacerTest {
+    @Test
+    void shouldKeepTheScheduleOfALateSender() {
+        long startNs = System.nanoTime() - 1_000_000_000L;
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, startNs, 1_000);
+
+        for (int i = 0; i < 1_000; i++) {
+            assertEquals(startNs + i * 1_000_000L, pace.awaitNext());
+        }
+    }
+
+    @Test
+    void shouldSkipSendsLeftOverFromTheWarmUp() {
+        long startNs = System.nanoTime() - 2_000_000_000L;
+        long measuredNs = startNs + 1_000_000_000L;
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, measuredNs, 1_000);
+
+        assertEquals(measuredNs, pace.awaitNext());
+        assertEquals(measuredNs + 1_000_000L, pace.awaitNext(), "what is late since then is not left out");
+    }
+
+    @Test
+    void shouldNotSendAheadOfSchedule() {
+        long startNs = System.nanoTime() + 20_000_000L;
+
+        long intendedNs = BenchmarkSendPacer.openLoop(startNs, startNs, 1).awaitNext();
+
+        assertEquals(startNs, intendedNs);
+        assertTrue(System.nanoTime() - startNs >= 0);
+    }
+
+    @Test
+    void shouldNotDriftAtFractionalNanosecondIntervals() {
+        long startNs = System.nanoTime() - 10_000_000_000L;
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, startNs, 30_000);
+        long last = 0;
+        for (int i = 0; i <= 300_000; i++) {
+            last = pace.awaitNext();
+        }
+
+        assertEquals(startNs + 10_000_000_000L, last, 2);
+    }
+
+    @Test
+    void shouldCatchUpOnlyUntilTheDeadline() {
+        long nowNs = System.nanoTime();
+
+        assertEquals(
+                1,
+                BenchmarkSendPacer.switchingAt(nowNs + 60_000_000_000L, () -> 1, () -> 2)
+                        .awaitNext());
+        assertEquals(2, BenchmarkSendPacer.switchingAt(nowNs, () -> 1, () -> 2).awaitNext());
+    }
+}

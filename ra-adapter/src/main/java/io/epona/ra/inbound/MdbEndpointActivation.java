@@ -1,0 +1,254 @@
+package io.epona.ra.inbound;
+
+import io.epona.jms.EponaRuntime;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.ra.config.ConnectionParameters;
+import io.epona.ra.recovery.MdbXaResourceFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.XAConnection;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.InvalidPropertyException;
+import jakarta.resource.spi.UnavailableException;
+import jakarta.resource.spi.endpoint.MessageEndpoint;
+import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import javax.naming.NamingException;
+import javax.transaction.xa.XAResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The activation of one message-driven bean, from deployment to undeployment: a connection with one session for each
+ * concurrent delivery. Failures are retried indefinitely, so the broker may start after the server, or restart.
+ *
+ * <p>It connects on its own threads, which exit once it is connected. A thread of the server's pool would leak the
+ * class loader of an undeployed adapter: WildFly's threads retain their last task until they get another.
+ *
+ * <p>Thread-safe. The lock is held while connecting, so {@link #stop} waits for an attempt in progress.
+ */
+public final class MdbEndpointActivation {
+    private static final Logger LOG = LoggerFactory.getLogger(MdbEndpointActivation.class);
+    /** How often an unbound {@code destination} is looked up again: a server deploys its archives in parallel. */
+    private static final int LOOKUP_RETRIES = 30;
+    /** Fewer for a durable subscription, because it waits for them. */
+    private static final int DURABLE_LOOKUP_RETRIES = 5;
+
+    private final EponaRuntime runtime;
+    private final MdbXaResourceFactory xaResources;
+    private final MessageEndpointFactory endpoints;
+    private final MdbActivationConfig spec;
+    private final MdbMetadata declared;
+    private final String name;
+    /** The server's context class loader for this bean, needed for its JNDI lookups. */
+    private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
+
+    private final MdbDeliveryFailureLog faults;
+    private final MdbStopSignal stop = new MdbStopSignal();
+    private final List<MdbDeliverySession> sessions = new ArrayList<>();
+    private XAConnection connection;
+    private MdbDestination source;
+    private UnaryOperator<XAResource> resources;
+    private boolean isOpening;
+    private int lookupsLeft;
+
+    public MdbEndpointActivation(
+            EponaRuntime runtime,
+            MdbXaResourceFactory xaResources,
+            MessageEndpointFactory endpoints,
+            MdbActivationConfig spec,
+            MdbMetadata declared) {
+        this.runtime = runtime;
+        this.xaResources = xaResources;
+        this.endpoints = endpoints;
+        this.spec = spec;
+        this.declared = declared;
+        name = declared.name();
+        faults = new MdbDeliveryFailureLog(name);
+        lookupsLeft = spec.isDurable() ? DURABLE_LOOKUP_RETRIES : LOOKUP_RETRIES;
+    }
+
+    /**
+     * Looks up the bean's names on the thread of {@code endpointActivation}, the only one that is sure to have the bean's
+     * naming context. A name that is not bound yet is looked up again, and reported, while connecting.
+     *
+     * @throws InvalidPropertyException if the configuration is wrong in a way that waiting cannot fix
+     */
+    public synchronized void resolve() throws InvalidPropertyException {
+        try {
+            source = MdbDestination.of(spec, declared);
+        } catch (NamingException e) {
+            LOG.debug("destination is not bound yet: bean={}", name, e);
+        }
+        try {
+            spec.lookUpFactory();
+            spec.connectionParameters().xaFactory(runtime);
+        } catch (NamingException e) {
+            LOG.debug("connection factory is not bound yet: bean={}", name, e);
+        } catch (IllegalArgumentException | JMSRuntimeException e) {
+            throw new InvalidPropertyException(
+                    "correct url or userName of the bean or the resource adapter: " + e.getMessage(), e);
+        }
+    }
+
+    /** Connects in the background. At most one thread retries at a time. */
+    public synchronized void start() {
+        if (!isOpening) {
+            isOpening = true;
+            runInNewThread(this::openWithRetries);
+        }
+    }
+
+    private void runInNewThread(Runnable task) {
+        Thread thread = SharedDaemonThreadFactory.newThread(task, "epona-bean " + name);
+        thread.setContextClassLoader(contextClassLoader);
+        thread.start();
+    }
+
+    private void openWithRetries() {
+        boolean isDone;
+        do {
+            isDone = open();
+        } while (!isDone && stop.awaitRetry());
+    }
+
+    /** @return true if no retry is needed */
+    private synchronized boolean open() {
+        isOpening = !stop.isRequested() && !tryOpen();
+        return !isOpening;
+    }
+
+    private boolean tryOpen() {
+        try {
+            if (source == null || isAwaitingBinding()) {
+                lookUpAgain();
+            }
+            if (isAwaitingBinding() && spec.isDurable()) {
+                // Subscribing to the wrong topic would replace the subscription, and delete its messages.
+                return false;
+            }
+            if (connection == null) {
+                connect();
+            }
+            while (sessions.size() < source.sessionCount()) {
+                sessions.add(MdbDeliverySession.open(connection, source, endpoints, name, stop, faults, resources));
+            }
+            faults.reportResumed();
+            return !isAwaitingBinding();
+        } catch (UnavailableException e) {
+            if (sessions.isEmpty()) {
+                faults.report("server has no instance of the bean", e);
+            }
+        } catch (JMSException | ResourceException | NamingException | RuntimeException e) {
+            faults.report("bean gets no messages", e);
+            close();
+        }
+        return false;
+    }
+
+    private boolean isAwaitingBinding() {
+        return source.isUnbound() && lookupsLeft > 0;
+    }
+
+    private void lookUpAgain() throws NamingException, ResourceException {
+        lookupsLeft--;
+        source = MdbDestination.hasScopedName(spec, declared) ? lookUpInBean() : MdbDestination.of(spec, declared);
+        if (!source.isUnbound()) {
+            close();
+        }
+    }
+
+    /**
+     * GlassFish binds an application client's {@code java:app} names after it has activated the beans. An empty delivery gives
+     * this thread the bean's naming context there.
+     */
+    private MdbDestination lookUpInBean() throws NamingException, ResourceException {
+        MessageEndpoint endpoint = endpoints.createEndpoint(null);
+        try {
+            endpoint.beforeDelivery(MdbDeliverySession.ON_MESSAGE);
+            try {
+                return MdbDestination.of(spec, declared);
+            } finally {
+                endpoint.afterDelivery();
+            }
+        } catch (NoSuchMethodException e) {
+            throw new ResourceException("bean is not a MessageListener", e);
+        } finally {
+            endpoint.release();
+        }
+    }
+
+    private void connect() throws JMSException, NamingException, InvalidPropertyException {
+        ConnectionParameters common = spec.connectionParameters();
+        String clientId = spec.connectionClientId();
+        ConnectionParameters account = clientId == null ? common : common.withClientId(clientId);
+        configureRedelivery(account);
+        resources = xaResources.wrapperFor(common, endpoints.getClass().getClassLoader());
+        connection = account.withPrefetch(spec.prefetch())
+                .withConnectionName(name)
+                .xaFactory(runtime)
+                .createXAConnection();
+        XAConnection connected = connection;
+        connection.setExceptionListener(failure -> runInNewThread(() -> reopen(connected, failure)));
+        connection.start();
+        LOG.info("bean is connected: bean={} destination={} {}", name, source.destination(), account);
+    }
+
+    /** Reconnects after the client has reported that the connection failed permanently. */
+    private synchronized void reopen(XAConnection failed, JMSException failure) {
+        if (connection == failed && !stop.isRequested()) {
+            faults.report("bean gets no messages", failure);
+            close();
+            start();
+        }
+    }
+
+    private void configureRedelivery(ConnectionParameters account) throws JMSException {
+        Map<String, String> properties = new HashMap<>();
+        put(properties, "maxDeliveries", spec.maxDeliveries());
+        put(properties, "redeliveryDelayMs", spec.redeliveryDelayMs());
+        put(properties, "deadLetterQueue", spec.deadLetterQueue());
+        if (properties.isEmpty()) {
+            return;
+        }
+        try (EponaAdmin admin = EponaAdmin.connect(account.url(), account.userName(), account.password())) {
+            if (source.destination().isQueue()) {
+                admin.setQueueProperties(source.destination().name(), true, properties);
+            } else {
+                admin.setTopicProperties(source.destination().name(), true, properties);
+            }
+        }
+    }
+
+    private static void put(Map<String, String> properties, String key, Object value) {
+        if (value != null) {
+            properties.put(key, value.toString());
+        }
+    }
+
+    /** Blocks until deliveries in progress have completed. */
+    public void stop() {
+        stop.request();
+        synchronized (this) {
+            close();
+        }
+    }
+
+    private void close() {
+        try {
+            if (connection != null) {
+                connection.close();
+            }
+        } catch (JMSException e) {
+            LOG.debug("connection did not close cleanly, it has probably failed: bean={}", name, e);
+        }
+        connection = null;
+        sessions.forEach(MdbDeliverySession::release);
+        sessions.clear();
+    }
+}

@@ -1,0 +1,382 @@
+package io.epona.ra.outbound;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.Destination;
+import jakarta.jms.IllegalStateException;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageListener;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.ObjectMessage;
+import jakarta.jms.Queue;
+import jakarta.jms.QueueBrowser;
+import jakarta.jms.QueueReceiver;
+import jakarta.jms.QueueSender;
+import jakarta.jms.QueueSession;
+import jakarta.jms.Session;
+import jakarta.jms.StreamMessage;
+import jakarta.jms.TemporaryQueue;
+import jakarta.jms.TemporaryTopic;
+import jakarta.jms.TextMessage;
+import jakarta.jms.Topic;
+import jakarta.jms.TopicPublisher;
+import jakarta.jms.TopicSession;
+import jakarta.jms.TopicSubscriber;
+import jakarta.jms.XAQueueSession;
+import jakarta.jms.XATopicSession;
+import java.io.Serializable;
+import javax.transaction.xa.XAResource;
+
+/**
+ * An application's session on a pooled connection. A server ignores the arguments of {@code createSession}: the session
+ * takes part in the current transaction, or else sends and acknowledges immediately.
+ *
+ * <p>Single-threaded, like any session.
+ */
+final class PooledSessionHandle implements XAQueueSession, XATopicSession, QueueSession, TopicSession {
+    private final SessionOpenConsumers consumers = new SessionOpenConsumers();
+    private final PooledConnectionHandle connection;
+    private final PooledSessionBinding binding;
+    private final SessionMessagingDomain kind;
+    /** The acknowledge mode that is reported outside a transaction. */
+    private final int mode;
+
+    PooledSessionHandle(PooledConnectionHandle connection, SessionMessagingDomain kind, int mode) {
+        this.connection = connection;
+        this.binding = connection.newBinding(this::close);
+        this.kind = kind;
+        this.mode = mode == Session.DUPS_OK_ACKNOWLEDGE ? mode : Session.AUTO_ACKNOWLEDGE;
+    }
+
+    PooledSessionBinding binding() {
+        return binding;
+    }
+
+    void checkOpen() throws IllegalStateException {
+        binding.checkOpen();
+    }
+
+    /** The client's context for work in the calling thread's transaction; it may be another one in the next. */
+    JMSContext context() throws JMSException {
+        return binding.current().context();
+    }
+
+    /** As {@link #context}, for consumers and browsers: it stays the same until the session is closed. */
+    JMSContext pinnedContext() throws JMSException {
+        return binding.pinned().context();
+    }
+
+    private boolean isInTransaction() throws JMSException {
+        return binding.isInTransaction();
+    }
+
+    /** Registers a consumer or browser that is closed with the session. */
+    void opened(AutoCloseable consumer) {
+        consumers.add(consumer);
+    }
+
+    void closed(AutoCloseable consumer) {
+        consumers.remove(consumer);
+    }
+
+    @Override
+    public void close() {
+        consumers.close();
+        if (binding.close()) {
+            connection.onSessionClosed();
+        }
+    }
+
+    @Override
+    public Session getSession() throws JMSException {
+        checkOpen();
+        return this;
+    }
+
+    @Override
+    public QueueSession getQueueSession() throws JMSException {
+        checkOpen();
+        return this;
+    }
+
+    @Override
+    public TopicSession getTopicSession() throws JMSException {
+        checkOpen();
+        return this;
+    }
+
+    /** The server enlists it; an application that does so too joins the same branch. */
+    @Override
+    public XAResource getXAResource() {
+        try {
+            return binding.resource();
+        } catch (JMSException e) {
+            throw JmsExceptionFactory.unchecked(e);
+        }
+    }
+
+    private <T> T get(JmsExceptionTranslator.Call<T> call) throws JMSException {
+        return JmsExceptionTranslator.get(call);
+    }
+
+    @Override
+    public BytesMessage createBytesMessage() throws JMSException {
+        return get(() -> context().createBytesMessage());
+    }
+
+    @Override
+    public MapMessage createMapMessage() throws JMSException {
+        return get(() -> context().createMapMessage());
+    }
+
+    @Override
+    public Message createMessage() throws JMSException {
+        return get(() -> context().createMessage());
+    }
+
+    @Override
+    public ObjectMessage createObjectMessage() throws JMSException {
+        return get(() -> context().createObjectMessage());
+    }
+
+    @Override
+    public ObjectMessage createObjectMessage(Serializable object) throws JMSException {
+        return get(() -> context().createObjectMessage(object));
+    }
+
+    @Override
+    public StreamMessage createStreamMessage() throws JMSException {
+        return get(() -> context().createStreamMessage());
+    }
+
+    @Override
+    public TextMessage createTextMessage() throws JMSException {
+        return get(() -> context().createTextMessage());
+    }
+
+    @Override
+    public TextMessage createTextMessage(String text) throws JMSException {
+        return get(() -> context().createTextMessage(text));
+    }
+
+    @Override
+    public boolean getTransacted() throws JMSException {
+        return isInTransaction();
+    }
+
+    @Override
+    public int getAcknowledgeMode() throws JMSException {
+        return isInTransaction() ? Session.SESSION_TRANSACTED : mode;
+    }
+
+    /** @throws JMSException always: the server ends transactions */
+    @Override
+    public void commit() throws JMSException {
+        requireTransaction("commit");
+        JmsExceptionTranslator.run(() -> context().commit());
+    }
+
+    /** @throws JMSException always: the server ends transactions */
+    @Override
+    public void rollback() throws JMSException {
+        requireTransaction("rollback");
+        JmsExceptionTranslator.run(() -> context().rollback());
+    }
+
+    private void requireTransaction(String method) throws JMSException {
+        if (!isInTransaction()) {
+            throw new IllegalStateException("session is not transacted: method=" + method);
+        }
+    }
+
+    /** Does nothing outside a transaction: each message is acknowledged as it is received. */
+    @Override
+    public void recover() throws JMSException {
+        if (isInTransaction()) {
+            throw new IllegalStateException("session is transacted: method=recover");
+        }
+    }
+
+    @Override
+    public MessageListener getMessageListener() throws JMSException {
+        throw JmsExceptionTranslator.forbidden("Session.getMessageListener");
+    }
+
+    @Override
+    public void setMessageListener(MessageListener listener) throws JMSException {
+        throw JmsExceptionTranslator.forbidden("Session.setMessageListener");
+    }
+
+    @Override
+    public void run() {
+        throw JmsExceptionTranslator.forbiddenUnchecked("Session.run");
+    }
+
+    private PooledProducerHandle producer(Destination destination) throws JMSException {
+        return new PooledProducerHandle(new RebindingPooledProducer(this), destination);
+    }
+
+    @Override
+    public MessageProducer createProducer(Destination destination) throws JMSException {
+        return producer(destination);
+    }
+
+    @Override
+    public QueueSender createSender(Queue queue) throws JMSException {
+        return producer(queue);
+    }
+
+    @Override
+    public TopicPublisher createPublisher(Topic topic) throws JMSException {
+        return producer(topic);
+    }
+
+    private PooledConsumerHandle consumer(
+            Destination destination, boolean isNoLocal, JmsExceptionTranslator.Call<JMSConsumer> open)
+            throws JMSException {
+        PooledConsumerHandle consumer = new PooledConsumerHandle(this, JmsExceptionTranslator.get(open), destination, isNoLocal);
+        opened(consumer);
+        return consumer;
+    }
+
+    @Override
+    public MessageConsumer createConsumer(Destination destination) throws JMSException {
+        return createConsumer(destination, null);
+    }
+
+    @Override
+    public MessageConsumer createConsumer(Destination destination, String selector) throws JMSException {
+        return createConsumer(destination, selector, false);
+    }
+
+    @Override
+    public MessageConsumer createConsumer(Destination destination, String selector, boolean isNoLocal)
+            throws JMSException {
+        return consumer(destination, isNoLocal, () -> pinnedContext().createConsumer(destination, selector, isNoLocal));
+    }
+
+    @Override
+    public QueueReceiver createReceiver(Queue queue) throws JMSException {
+        return createReceiver(queue, null);
+    }
+
+    @Override
+    public QueueReceiver createReceiver(Queue queue, String selector) throws JMSException {
+        return consumer(queue, false, () -> pinnedContext().createConsumer(queue, selector));
+    }
+
+    @Override
+    public TopicSubscriber createSubscriber(Topic topic) throws JMSException {
+        return createSubscriber(topic, null, false);
+    }
+
+    @Override
+    public TopicSubscriber createSubscriber(Topic topic, String selector, boolean isNoLocal) throws JMSException {
+        return consumer(topic, isNoLocal, () -> pinnedContext().createConsumer(topic, selector, isNoLocal));
+    }
+
+    @Override
+    public MessageConsumer createSharedConsumer(Topic topic, String name) throws JMSException {
+        return createSharedConsumer(topic, name, null);
+    }
+
+    @Override
+    public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.QUEUES, "createSharedConsumer");
+        return consumer(topic, false, () -> pinnedContext().createSharedConsumer(topic, name, selector));
+    }
+
+    @Override
+    public TopicSubscriber createDurableSubscriber(Topic topic, String name) throws JMSException {
+        return createDurableSubscriber(topic, name, null, false);
+    }
+
+    @Override
+    public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
+            throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.QUEUES, "createDurableSubscriber");
+        return consumer(
+                topic, isNoLocal, () -> pinnedContext().createDurableConsumer(topic, name, selector, isNoLocal));
+    }
+
+    @Override
+    public MessageConsumer createDurableConsumer(Topic topic, String name) throws JMSException {
+        return createDurableSubscriber(topic, name);
+    }
+
+    @Override
+    public MessageConsumer createDurableConsumer(Topic topic, String name, String selector, boolean isNoLocal)
+            throws JMSException {
+        return createDurableSubscriber(topic, name, selector, isNoLocal);
+    }
+
+    @Override
+    public MessageConsumer createSharedDurableConsumer(Topic topic, String name) throws JMSException {
+        return createSharedDurableConsumer(topic, name, null);
+    }
+
+    @Override
+    public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.QUEUES, "createSharedDurableConsumer");
+        return consumer(topic, false, () -> pinnedContext().createSharedDurableConsumer(topic, name, selector));
+    }
+
+    @Override
+    public Queue createQueue(String name) throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.TOPICS, "createQueue");
+        return get(() -> context().createQueue(name));
+    }
+
+    @Override
+    public Topic createTopic(String name) throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.QUEUES, "createTopic");
+        return get(() -> context().createTopic(name));
+    }
+
+    @Override
+    public QueueBrowser createBrowser(Queue queue) throws JMSException {
+        return createBrowser(queue, null);
+    }
+
+    @Override
+    public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.TOPICS, "createBrowser");
+        QueueBrowser browser = get(() -> pinnedContext().createBrowser(queue, selector));
+        opened(browser::close);
+        return browser;
+    }
+
+    @Override
+    public TemporaryQueue createTemporaryQueue() throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.TOPICS, "createTemporaryQueue");
+        TemporaryQueue queue = get(() -> pinnedContext().createTemporaryQueue());
+        registerTemporary(queue, queue::delete);
+        return queue;
+    }
+
+    @Override
+    public TemporaryTopic createTemporaryTopic() throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.QUEUES, "createTemporaryTopic");
+        TemporaryTopic topic = get(() -> pinnedContext().createTemporaryTopic());
+        registerTemporary(topic, topic::delete);
+        return topic;
+    }
+
+    /** A temporary destination lives as long as the application's connection. */
+    private void registerTemporary(Destination temporary, JmsExceptionTranslator.Action delete) throws JMSException {
+        PhysicalConnection owner = binding.pinned();
+        owner.addTemporary(temporary, delete);
+        connection.retain(owner);
+    }
+
+    @Override
+    public void unsubscribe(String name) throws JMSException {
+        kind.rejectIf(SessionMessagingDomain.QUEUES, "unsubscribe");
+        JmsExceptionTranslator.run(() -> context().unsubscribe(name));
+    }
+}

@@ -1,0 +1,57 @@
+package io.epona.ra.outbound;
+
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
+import java.util.Arrays;
+
+/**
+ * A producer that follows its session to another pooled connection, and keeps its settings. Single-threaded, like a
+ * session.
+ */
+final class RebindingPooledProducer {
+    private final PooledSessionHandle session;
+    private JMSContext context;
+    private JMSProducer producer;
+
+    RebindingPooledProducer(PooledSessionHandle session) throws JMSException {
+        this.session = session;
+        this.context = session.context();
+        this.producer = JmsExceptionTranslator.get(context::createProducer);
+    }
+
+    /** For getters and setters. */
+    JMSProducer settings() throws JMSException {
+        session.checkOpen();
+        return producer;
+    }
+
+    /** For a send in the calling thread's transaction. */
+    JMSProducer enlisted() throws JMSException {
+        JMSContext current = session.context();
+        if (current != context) {
+            producer = JmsExceptionTranslator.get(() -> copy(producer, current.createProducer()));
+            context = current;
+        }
+        return producer;
+    }
+
+    private static JMSProducer copy(JMSProducer from, JMSProducer to) {
+        from.getPropertyNames().forEach(name -> to.setProperty(name, from.getObjectProperty(name)));
+        // JMSProducer does not reveal whether the id was set as text or bytes; they differ only for invalid UTF-8.
+        byte[] correlationId = from.getJMSCorrelationIDAsBytes();
+        if (!Arrays.equals(
+                correlationId,
+                to.setJMSCorrelationID(from.getJMSCorrelationID()).getJMSCorrelationIDAsBytes())) {
+            to.setJMSCorrelationIDAsBytes(correlationId);
+        }
+        return to.setDeliveryMode(from.getDeliveryMode())
+                .setPriority(from.getPriority())
+                .setTimeToLive(from.getTimeToLive())
+                .setDeliveryDelay(from.getDeliveryDelay())
+                .setDisableMessageID(from.getDisableMessageID())
+                .setDisableMessageTimestamp(from.getDisableMessageTimestamp())
+                .setJMSType(from.getJMSType())
+                .setJMSReplyTo(from.getJMSReplyTo());
+    }
+}

@@ -1,0 +1,45 @@
+package io.epona.testing.driver;
+
+import java.util.Map;
+import java.util.Set;
+
+/** Administrative operations on the broker under test. Each call returns when the work is complete. */
+public interface ModelTestAdminDriver {
+    ModelTestBrokerResponse create(ModelDestinationName destination);
+
+    /** @param closed the consumers that end with it */
+    ModelTestBrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed);
+
+    /** Creates the destination if it is missing. A null value unsets a property. */
+    ModelTestBrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes);
+
+    ModelTestBrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit);
+
+    ModelTestBrokerResponse move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit);
+
+    /** @param dueMs 0 for at once, negative to cancel the messages */
+    ModelTestBrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs);
+
+    /** @param toMs 0 for until now */
+    ModelTestBrokerResponse replay(
+            ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs);
+
+    /** @param fromMs as in {@link ModelConsumerSpec} */
+    ModelTestBrokerResponse seek(String clientId, String subscription, long fromMs);
+
+    ModelTestBrokerResponse createSchedule(ModelScheduleSpec schedule);
+
+    ModelTestBrokerResponse deleteSchedule(String name);
+
+    /** All but the temporary ones. */
+    Map<ModelDestinationName, ModelTestObservedDestination> destinations();
+
+    /** How many messages each durable subscription of a topic has, by client id, a slash and name. */
+    Map<String, Long> subscriptions(ModelDestinationName topic);
+
+    /** Whether the broker finds a message in its log. */
+    boolean isStored(ModelMessage message);
+
+    /** Reads every report to its end, about this destination and message where a report is about one. */
+    void readReports(ModelDestinationName destination, ModelMessage message);
+}

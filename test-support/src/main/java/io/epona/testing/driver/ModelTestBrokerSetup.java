@@ -1,0 +1,16 @@
+package io.epona.testing.driver;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The broker of one run.
+ *
+ * @param seed for what the driver chooses by itself, such as the sizes of segments and buffers
+ * @param patternSettings destination properties that the configuration gives to the pattern {@code #}
+ */
+public record ModelTestBrokerSetup(long seed, Set<ModelTestFeature> features, Map<String, String> patternSettings) {
+    public boolean has(ModelTestFeature feature) {
+        return features.contains(feature);
+    }
+}

@@ -1,8 +1,0 @@
-package io.epona.testing.driver;
-
-/** How a broker stops before it is restarted. */
-public enum RestartKind {
-    GRACEFUL,
-    KILL,
-    POWER_LOSS
-}

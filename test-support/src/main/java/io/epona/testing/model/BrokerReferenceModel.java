@@ -1,0 +1,363 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelSessionId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The state that a correct broker has after the operations so far.
+ *
+ * <p>An operation is applied to the broker and to the model. Then {@link #settle} does what a broker does by itself, and checks
+ * the deliveries that were observed. The model decides everything except what the manual leaves open: which consumer gets a
+ * message, and in which order messages arrive that the broker moves at the same time. Both are observed.
+ */
+public final class BrokerReferenceModel {
+    private final ModelTestBrokerSetup setup;
+    private final DestinationTopologyModel topology;
+    private final MessageLifecycleModel lifecycle;
+    private final ConsumersModel consumers;
+    private final TransactionsModel transactions;
+    private final SchedulesModel schedules;
+    private final long[] connections = new long[ModelSessionId.CLIENTS];
+    private long lastConnection;
+    private boolean hasRaced;
+
+    public BrokerReferenceModel(ModelTestBrokerSetup setup, long nowMs) {
+        this.setup = setup;
+        topology = new DestinationTopologyModel(setup);
+        topology.nowMs = nowMs;
+        lifecycle = new MessageLifecycleModel(topology);
+        consumers = new ConsumersModel(topology, lifecycle);
+        transactions = new TransactionsModel(topology, lifecycle);
+        schedules = new SchedulesModel(topology);
+        Arrays.setAll(connections, client -> ++lastConnection);
+    }
+
+    public DestinationTopologyModel topology() {
+        return topology;
+    }
+
+    public ConsumersModel consumers() {
+        return consumers;
+    }
+
+    public TransactionsModel transactions() {
+        return transactions;
+    }
+
+    public SchedulesModel schedules() {
+        return schedules;
+    }
+
+    public BulkOperationsModel sweeps() {
+        return new BulkOperationsModel(topology);
+    }
+
+    public MessageHistoryModel history() {
+        return new MessageHistoryModel(topology);
+    }
+
+    public void setClock(long nowMs) {
+        topology.nowMs = nowMs;
+    }
+
+    private ModelConnectionId sender(ModelSessionId session) {
+        return new ModelConnectionId(session.client(), connections[session.client()]);
+    }
+
+    /** Whether a send outside of a transaction is accepted. Its destination is created in any case. */
+    public boolean accepts(ModelMessage message) {
+        return topology.use(message.destination()) != null && !topology.isClosed(message.destination());
+    }
+
+    public void publish(ModelSessionId session, ModelMessage message) {
+        topology.publish(ModelMessageArrival.of(message), sender(session));
+    }
+
+    public ModelConsumer open(ModelConsumerSpec spec) {
+        return consumers.open(spec, sender(spec.session()));
+    }
+
+    public void commit(ModelSessionId session, List<ModelMessageCopy> consumed) {
+        transactions.commit(session, consumed, sender(session));
+    }
+
+    public void prepare(String branch, ModelSessionId session, List<ModelMessageCopy> consumed) {
+        boolean isChecked =
+                setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) && session.client() == TransactionsModel.CHECKED_CLIENT;
+        transactions.prepare(branch, session, consumed, sender(session), isChecked);
+    }
+
+    public void createTemporary(int client, ModelDestinationName address) {
+        topology.create(address).owner = client;
+    }
+
+    /** The consumers that end with a destination. */
+    public List<ModelConsumer> consumersOf(ModelDestinationName address) {
+        return consumers.all().stream()
+                .filter(consumer -> consumer.source.address.equals(address))
+                .toList();
+    }
+
+    /** Deletes a destination. Clients that consumed from it lose their connection, and resume. */
+    public void delete(ModelDestinationName address) {
+        Set<Integer> disconnected = new TreeSet<>();
+        for (ModelConsumer consumer : consumersOf(address)) {
+            if (!consumer.isClosed) {
+                disconnected.add(consumer.session().client());
+            }
+            consumers.close(consumer, List.of());
+            consumer.held().forEach(consumers::giveBack);
+        }
+        topology.delete(address);
+        transactions.onDeleted(address);
+        disconnected.forEach(this::resume);
+    }
+
+    /** A client has lost its socket, and is back in time. */
+    public void resume(int client) {
+        consumers.ofClient(client).forEach(consumer -> consumer.credit = 0);
+        transactions.resend(client);
+    }
+
+    /** A client is gone for good, and another one takes its number. */
+    public void replaceClient(int client) {
+        consumers.ofClient(client).forEach(consumers::giveUp);
+        transactions.abandon(client);
+        topology.destinations().stream()
+                .filter(destination -> destination.owner == client)
+                .forEach(destination -> topology.delete(destination.address));
+        connections[client] = ++lastConnection;
+    }
+
+    /**
+     * The broker restarts. What lost clients held is requeued with its delivery count unchanged.
+     *
+     * @return the deliveries whose messages were superseded, and are gone now
+     */
+    public List<ModelTestObservedDelivery> restart(Set<Integer> lostClients) {
+        List<ModelTestObservedDelivery> gone = consumers.all().stream()
+                .filter(consumer -> !lostClients.contains(consumer.session().client()))
+                .flatMap(consumer -> consumer.held.stream())
+                .filter(copy -> copy.isSuperseded && !copy.isVolatile())
+                .map(ModelMessageCopy::delivery)
+                .toList();
+        for (ModelQueue source : topology.sources()) {
+            List.copyOf(source.copies).stream()
+                    .filter(copy -> copy.isVolatile() || copy.isSuperseded)
+                    .forEach(ModelMessageCopy::remove);
+            source.owner = null;
+        }
+        for (int client : lostClients) {
+            consumers.ofClient(client).forEach(consumer -> consumer.held().forEach(consumers::giveBack));
+            replaceClient(client);
+        }
+        topology.sources().forEach(consumers::updateExclusivity);
+        transactions.onRestart();
+        // It may be sent before or after the clients have opened their subscriptions again.
+        hasRaced |= schedules.isAnyPostponed();
+        IntStream.range(0, ModelSessionId.CLIENTS).forEach(this::resume);
+        return gone;
+    }
+
+    /** Whether any message has had to wait. */
+    public boolean hasDueTimes() {
+        return topology.sources().stream()
+                .flatMap(source -> source.copies.stream())
+                .anyMatch(copy -> copy.dueMs != 0);
+    }
+
+    /** Whether a restart loses anything. */
+    public boolean hasVolatileState() {
+        return topology.sources().stream()
+                .anyMatch(source -> !source.isDurable()
+                        || source.copies.stream().anyMatch(copy -> copy.isVolatile() || copy.isSuperseded));
+    }
+
+    /** Whether one message can make another leave its queue, or keep it out, or a volatile one can be dead-lettered. */
+    public boolean hasInterference() {
+        return topology.policy(ModelDestinationName.queue("")).hasLimit()
+                || topology.destinations.keySet().stream().anyMatch(topology::isRestricted)
+                || topology.sources().stream()
+                        .flatMap(source -> source.copies.stream())
+                        .anyMatch(copy -> copy.isVolatile() && copy.message().expirationMs() != 0);
+    }
+
+    /**
+     * Does what the broker does by itself, and checks what it has delivered meanwhile.
+     *
+     * @param browser lists a queue of the broker
+     * @param isComplete false if a crash has cut the deliveries short
+     */
+    public void settle(
+            List<ModelTestObservedDelivery> deliveries,
+            Function<ModelDestinationName, List<ModelTestObservedDelivery>> browser,
+            boolean isComplete) {
+        Map<ModelQueue, Long> credited = consumers.all().stream()
+                .filter(consumer -> consumer.credit > 0)
+                .collect(Collectors.groupingBy(ModelConsumer::source, Collectors.counting()));
+        List<ModelTestObservedDelivery> unexplained = new ArrayList<>(deliveries);
+        List<ModelMessageCopy> delivered = new ArrayList<>();
+        boolean isChanged = true;
+        while (isChanged) {
+            List<ModelQueue> sources = topology.sources();
+            sources.removeIf(source -> source.copies.isEmpty());
+            isChanged = anyOf(sources, lifecycle::applyClock) || schedules.fire() | transactions.ask();
+            if (!isChanged) {
+                adoptOrder(browser);
+                sources.forEach(lifecycle::replaceValues);
+                ModelDispatchRules dispatch = new ModelDispatchRules(topology);
+                isChanged = unexplained.removeIf(delivery -> explain(dispatch, delivery, credited, delivered))
+                                | schedules.fire()
+                        || evict(sources);
+            }
+        }
+        hasRaced |= lifecycle.endStep();
+        if (!unexplained.isEmpty()) {
+            ModelConsumer consumer = consumers.get(unexplained.get(0).consumer());
+            throw new ModelViolation(
+                    "delivered message is not ready there",
+                    unexplained + (consumer == null ? "" : topology.describe(consumer.source.address)));
+        }
+        if (isComplete) {
+            checkConsumersWithCredit(delivered);
+        }
+        topology.unordered.clear();
+        topology.step++;
+    }
+
+    /** A queue that gets dead letters serves its consumers before it evicts any, so queues go one at a time. */
+    private boolean evict(List<ModelQueue> sources) {
+        return anyOf(sources, source -> source.terms != null && lifecycle.evict(source))
+                || sources.stream().anyMatch(source -> source.terms == null && lifecycle.evict(source));
+    }
+
+    private static boolean anyOf(List<ModelQueue> sources, Predicate<ModelQueue> action) {
+        boolean isAny = false;
+        for (ModelQueue source : sources) {
+            isAny |= action.test(source);
+        }
+        return isAny;
+    }
+
+    private boolean explain(
+            ModelDispatchRules dispatch,
+            ModelTestObservedDelivery delivery,
+            Map<ModelQueue, Long> credited,
+            List<ModelMessageCopy> delivered) {
+        ModelConsumer consumer = consumers.get(delivery.consumer());
+        ModelMessageCopy copy = consumer == null ? null : dispatch.find(consumer, delivery);
+        if (copy != null) {
+            dispatch.deliver(consumer, copy, delivery, credited.getOrDefault(consumer.source, 0L) == 1);
+            delivered.add(copy);
+        }
+        return copy != null;
+    }
+
+    private void checkConsumersWithCredit(List<ModelMessageCopy> delivered) {
+        ModelDispatchRules dispatch = new ModelDispatchRules(topology);
+        Map<ModelQueue, List<ModelMessageCopy>> bySource =
+                delivered.stream().collect(Collectors.groupingBy(copy -> copy.source));
+        for (ModelConsumer consumer : consumers.all()) {
+            if (consumer.credit > 0) {
+                dispatch.checkNothingIsWithheld(consumer);
+                bySource.getOrDefault(consumer.source, List.of())
+                        .forEach(copy -> dispatch.checkPriority(consumer, copy));
+            }
+        }
+    }
+
+    /**
+     * Puts the messages that the broker has added to a queue in this step into the order that it has chosen. Those that a browser
+     * does not see any more were evicted or replaced, so they came before those that took their place.
+     */
+    private void adoptOrder(Function<ModelDestinationName, List<ModelTestObservedDelivery>> browser) {
+        Map<ModelQueue, List<ModelMessageCopy>> byQueue = new LinkedHashMap<>();
+        topology.unordered.stream()
+                .filter(copy -> copy.source.terms == null && copy.state != ModelMessageCopy.State.GONE)
+                .forEach(copy -> byQueue.computeIfAbsent(copy.source, queue -> new ArrayList<>())
+                        .add(copy));
+        byQueue.forEach((queue, copies) -> {
+            if (copies.size() > 1) {
+                adoptOrder(copies, browser.apply(queue.address));
+            }
+        });
+    }
+
+    private void adoptOrder(List<ModelMessageCopy> copies, List<ModelTestObservedDelivery> browsed) {
+        Deque<Long> orders =
+                copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
+        // One that may look either way must not take the place of a copy that can look only one way.
+        Map<String, Deque<ModelMessageCopy>> byId = copies.stream()
+                .sorted(Comparator.comparing(copy -> copy.arrival.isMarkOptional))
+                .collect(Collectors.groupingBy(copy -> copy.message().id(), Collectors.toCollection(ArrayDeque::new)));
+        Set<ModelMessageCopy> unseen = new LinkedHashSet<>(copies);
+        for (ModelTestObservedDelivery seen : browsed.stream()
+                .sorted(Comparator.comparingLong(ModelTestObservedDelivery::tag).reversed())
+                .toList()) {
+            Deque<ModelMessageCopy> candidates = byId.getOrDefault(seen.id(), new ArrayDeque<>());
+            candidates.stream().filter(copy -> copy.matches(seen)).findFirst().ifPresent(copy -> {
+                candidates.remove(copy);
+                unseen.remove(copy);
+                copy.order = orders.removeLast();
+            });
+        }
+        // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
+        boolean isByLength = topology.policy(copies.get(0).source.address).number("maxBytes") > 0;
+        List<ModelMessageCopy> departed = new ArrayList<>(unseen);
+        departed.sort(Comparator.comparingInt(
+                copy -> isByLength ? copy.message().body().length() : 0));
+        for (ModelMessageCopy copy : departed) {
+            copy.order = orders.removeFirst();
+            copy.arrival.isOrderUnknown = true;
+        }
+        copies.forEach(copy -> copy.arrival.order = copy.order);
+    }
+
+    /** Whether the broker has had a choice since the last call that the model does not observe. */
+    public boolean takeRace() {
+        // A violation may have cut the step short.
+        boolean wasRace = lifecycle.endStep() || hasRaced;
+        hasRaced = false;
+        return wasRace;
+    }
+
+    /** Compares what the broker lists with the model. */
+    public void checkDestinations(Map<ModelDestinationName, ModelTestObservedDestination> listed) {
+        Set<ModelDestinationName> expected = new LinkedHashSet<>(topology.destinations.keySet());
+        expected.removeIf(ModelDestinationName::isTemporary);
+        ModelViolation.unless(
+                expected.equals(listed.keySet()),
+                "other destinations exist",
+                () -> "expected=" + expected + " got=" + listed.keySet());
+        for (ModelDestinationName address : expected) {
+            ModelTestObservedDestination state =
+                    DestinationTopologyModel.stateOf(topology.sourcesOf(address), topology.find(address).properties);
+            ModelTestObservedDestination got = listed.get(address);
+            ModelViolation.unless(
+                    state.equals(got),
+                    got.messages() < state.messages() ? "messages are missing" : "destination differs",
+                    () -> address + " expected=" + state + " got=" + got + topology.describe(address));
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ModelTestFeature;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The destinations and subscriptions that exist, their settings, and how a message enters them. */
+public final class DestinationTopologyModel {
+    /** Longer than any run. */
+    public static final long FOREVER_MS = 31_536_000_000L;
+
+    /** What the broker adds to a body, roughly. Byte limits are chosen so that the difference does not matter. */
+    private static final int OVERHEAD = 200;
+
+    final Map<ModelDestinationName, ModelDestination> destinations = new LinkedHashMap<>();
+    final Set<ModelQueue> subscriptions = new LinkedHashSet<>();
+    /** Copies that the broker itself has added in this step, in an order that is up to it. */
+    final List<ModelMessageCopy> unordered = new ArrayList<>();
+
+    private final ModelTestBrokerSetup setup;
+    private final Map<String, ModelQueue> durableSubscriptions = new HashMap<>();
+
+    long nowMs;
+    /** Counts the times that model and broker were compared. */
+    long step;
+
+    long lastOrder;
+    /** While it is, the broker moves and sends nothing by itself. */
+    boolean isDiskFull;
+
+    DestinationTopologyModel(ModelTestBrokerSetup setup) {
+        this.setup = setup;
+    }
+
+    public List<ModelDestination> destinations() {
+        return List.copyOf(destinations.values());
+    }
+
+    /** Null if it does not exist. */
+    public ModelDestination find(ModelDestinationName address) {
+        return destinations.get(address);
+    }
+
+    public ModelDestination create(ModelDestinationName address) {
+        return destinations.computeIfAbsent(address, missing -> {
+            ModelDestination created = new ModelDestination(address);
+            created.retainedFromOrder = isRetainedForever(address) ? 0 : Long.MAX_VALUE;
+            created.retainedSinceMs = nowMs;
+            return created;
+        });
+    }
+
+    /** Whether a client can use the destination, which is created then if it is missing. */
+    public boolean isUsable(ModelDestinationName address) {
+        return destinations.containsKey(address)
+                || address.isPattern()
+                || !address.isTemporary() && !setup.has(ModelTestFeature.NO_AUTO_CREATE);
+    }
+
+    /** Creates the destination on use; null if it is missing and is not created. */
+    ModelDestination use(ModelDestinationName address) {
+        return isUsable(address) ? create(address) : null;
+    }
+
+    /** A null value unsets a property. */
+    public void setProperties(ModelDestinationName address, Map<String, String> changes) {
+        ModelDestination destination = create(address);
+        destination.properties.putAll(changes);
+        destination.properties.values().removeIf(Objects::isNull);
+        if (!isRetainedForever(address)) {
+            destination.retainedFromOrder = Long.MAX_VALUE;
+        } else if (destination.retainedFromOrder == Long.MAX_VALUE) {
+            destination.retainedFromOrder = lastOrder + 1;
+            destination.retainedSinceMs = nowMs;
+        }
+    }
+
+    private boolean isRetainedForever(ModelDestinationName address) {
+        ModelDestinationPolicy policy = policy(address);
+        return policy.number("retentionMs") == FOREVER_MS && policy.number("retentionBytes") == 0;
+    }
+
+    ModelDestinationPolicy policy(ModelDestinationName address) {
+        ModelDestination destination = destinations.get(address);
+        return new ModelDestinationPolicy(
+                address, destination == null ? Map.of() : destination.properties, setup.patternSettings());
+    }
+
+    /** Whether limits or last values can remove or reject messages of the destination. */
+    public boolean isRestricted(ModelDestinationName address) {
+        return policy(address).hasLimit() || policy(address).hasLastValueKey();
+    }
+
+    /** Whether the destination is paused, or has a limit that keeps messages out. */
+    public boolean mayReject(ModelDestinationName address) {
+        ModelDestinationPolicy policy = policy(address);
+        return policy.pauses("senders") || policy.hasLimit() && !policy.evicts();
+    }
+
+    public void setDiskFull(boolean isFull) {
+        isDiskFull = isFull;
+    }
+
+    public boolean hasLastValueKey(ModelDestinationName address) {
+        return policy(address).hasLastValueKey();
+    }
+
+    /** All queues and subscriptions. */
+    public List<ModelQueue> sources() {
+        List<ModelQueue> sources = new ArrayList<>(subscriptions);
+        destinations.values().stream()
+                .filter(destination -> destination.queue != null)
+                .forEach(destination -> sources.add(destination.queue));
+        return sources;
+    }
+
+    /** The queue, or the subscriptions that cover the topic. */
+    public List<ModelQueue> sourcesOf(ModelDestinationName address) {
+        if (address.isTopic()) {
+            return subscriptions.stream().filter(each -> each.covers(address)).toList();
+        }
+        return find(address) == null ? List.of() : List.of(find(address).queue);
+    }
+
+    /** Null if there is none. */
+    public ModelQueue durableSubscription(int client, String name) {
+        return durableSubscriptions.get(ModelQueue.keyOf(client, name));
+    }
+
+    void add(ModelQueue subscription) {
+        subscriptions.add(subscription);
+        if (subscription.isDurable()) {
+            durableSubscriptions.put(subscription.key(), subscription);
+        }
+    }
+
+    public void remove(ModelQueue subscription) {
+        subscription.clear();
+        subscriptions.remove(subscription);
+        durableSubscriptions.remove(subscription.key(), subscription);
+    }
+
+    /** The queue, or the topic's own subscriptions, without those to patterns. */
+    public List<ModelQueue> ownSourcesOf(ModelDestinationName address) {
+        return sourcesOf(address).stream()
+                .filter(source -> source.address.equals(address))
+                .toList();
+    }
+
+    void delete(ModelDestinationName address) {
+        for (ModelQueue source : ownSourcesOf(address)) {
+            source.clear();
+            if (source.terms != null) {
+                remove(source);
+            }
+        }
+        destinations.remove(address);
+    }
+
+    /**
+     * Whether the destination rejects or blocks new messages.
+     *
+     * @param consumed where the same transaction consumes: it frees capacity there, so no limit applies
+     */
+    boolean isClosed(ModelDestinationName address, Set<ModelQueue> consumed) {
+        ModelDestinationPolicy policy = policy(address);
+        if (policy.pauses("senders")) {
+            return true;
+        } else if (!policy.hasLimit() || policy.evicts()) {
+            return false;
+        }
+        List<ModelQueue> sources = sourcesOf(address);
+        return sources.stream().noneMatch(consumed::contains)
+                && sources.stream().anyMatch(source -> isFull(source, policy));
+    }
+
+    public boolean isClosed(ModelDestinationName address) {
+        return isClosed(address, Set.of());
+    }
+
+    /** Whether a send to the destination waits for room, instead of being accepted or rejected at once. */
+    public boolean isBlocking(ModelDestinationName address) {
+        ModelDestinationPolicy policy = policy(address);
+        return isClosed(address) && (policy.pauses("senders") || "block".equals(policy.text("atLimit")));
+    }
+
+    private boolean isFull(ModelQueue source, ModelDestinationPolicy policy) {
+        List<ModelMessageCopy> own = source.copies.stream()
+                .filter(copy -> copy.message().destination().equals(policy.address()))
+                .toList();
+        return reaches(own.size(), policy.number("maxMessages"))
+                || reaches(bytesOf(own), policy.number("maxBytes"))
+                || own.stream()
+                        .anyMatch(copy ->
+                                !copy.isWaiting() && reaches(nowMs - copy.arrivalMs, policy.number("maxAgeMs")));
+    }
+
+    static boolean reaches(long value, long limit) {
+        return limit > 0 && value >= limit;
+    }
+
+    static long bytesOf(List<ModelMessageCopy> copies) {
+        return copies.stream()
+                .mapToLong(copy -> copy.message().body().length() + OVERHEAD)
+                .sum();
+    }
+
+    /**
+     * Adds a message to its destination, which is created if it is missing.
+     *
+     * @param sender null for the broker
+     */
+    List<ModelMessageCopy> publish(ModelMessageArrival arrival, ModelConnectionId sender) {
+        ModelDestinationName address = arrival.message.destination();
+        ModelDestination destination = create(address);
+        arrival.order = ++lastOrder;
+        arrival.timeMs = nowMs;
+        List<ModelMessageCopy> added = new ArrayList<>();
+        for (ModelQueue source : sourcesOf(address)) {
+            if (source.admits(arrival.message, sender)) {
+                added.add(add(arrival, source));
+            }
+        }
+        if (arrival.message.isPersistent()) {
+            ModelDestinationPolicy policy = policy(address);
+            arrival.isLogged = policy.number("retentionMs") + policy.number("retentionBytes") > 0
+                    || added.stream().anyMatch(copy -> copy.source.isDurable());
+            destination.history.add(arrival);
+        }
+        return added;
+    }
+
+    ModelMessageCopy add(ModelMessageArrival arrival, ModelQueue source) {
+        ModelMessageCopy copy = new ModelMessageCopy(arrival, source, nowMs, step);
+        source.copies.add(copy);
+        return copy;
+    }
+
+    /** What the broker must list of the sources together. */
+    public static ModelTestObservedDestination stateOf(List<ModelQueue> sources, Map<String, String> properties) {
+        long messages = 0;
+        long inFlight = 0;
+        long delayed = 0;
+        for (ModelQueue source : sources) {
+            for (ModelMessageCopy copy : source.copies) {
+                messages++;
+                inFlight += copy.isInFlight() ? 1 : 0;
+                delayed += copy.isWaiting() ? 1 : 0;
+            }
+        }
+        return new ModelTestObservedDestination(messages, inFlight, delayed, properties);
+    }
+
+    /** For a failure's message. */
+    public String describe(ModelDestinationName address) {
+        int shown = 8;
+        return sourcesOf(address).stream()
+                .limit(shown)
+                .map(source -> "\n  " + source + " "
+                        + source.copies.stream().limit(100).toList())
+                .collect(Collectors.joining());
+    }
+}

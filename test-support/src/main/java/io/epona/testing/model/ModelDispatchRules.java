@@ -1,0 +1,171 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Decides which consumer may receive which message, and which it must receive. Where the manual leaves the choice to
+ * the broker, any choice is accepted. An instance is valid while the model changes only by deliveries.
+ */
+final class ModelDispatchRules {
+    private final DestinationTopologyModel topology;
+    private final Map<ModelQueue, ModelQueueIndex> indexes = new HashMap<>();
+
+    ModelDispatchRules(DestinationTopologyModel topology) {
+        this.topology = topology;
+    }
+
+    /** Whether a consumer gets a message that is ready. */
+    private enum Verdict {
+        NEVER,
+        MAY,
+        MUST
+    }
+
+    private ModelQueueIndex indexOf(ModelConsumer consumer) {
+        return indexes.computeIfAbsent(consumer.source, ModelQueueIndex::new);
+    }
+
+    /** The ready copy that a delivery is of; null if there is none. */
+    ModelMessageCopy find(ModelConsumer consumer, ModelTestObservedDelivery delivery) {
+        return indexOf(consumer).find(delivery);
+    }
+
+    /**
+     * Checks a delivery, and notes it.
+     *
+     * @param isAlone whether no other consumer of the source had credit in this step
+     */
+    void deliver(ModelConsumer consumer, ModelMessageCopy copy, ModelTestObservedDelivery delivery, boolean isAlone) {
+        Supplier<String> details = () -> delivery + " to " + consumer + topology.describe(consumer.source.address);
+        checkContent(copy, delivery);
+        ModelViolation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
+        ModelViolation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
+        ModelViolation.unless(verdict(consumer, copy) != Verdict.NEVER, "delivered to the wrong consumer", details);
+        for (ModelMessageCopy other : indexOf(consumer).ready) {
+            if (other == copy) {
+                break;
+            } else if (precedes(other, copy)) {
+                Verdict verdict = verdict(consumer, other);
+                boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
+                        ? verdict != Verdict.NEVER
+                        : isAlone && verdict == Verdict.MUST;
+                ModelViolation.unless(
+                        !isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
+            }
+        }
+        consumer.credit--;
+        consumer.held.add(copy);
+        consumer.source.owner = consumer;
+        copy.state = ModelMessageCopy.State.DELIVERED;
+        copy.holder = consumer;
+        copy.delivery = delivery;
+        indexOf(consumer).onDelivered(copy);
+    }
+
+    static void checkContent(ModelMessageCopy copy, ModelTestObservedDelivery delivery) {
+        ModelMessage message = copy.message();
+        ModelTestObservedDelivery.Headers headers =
+                new ModelTestObservedDelivery.Headers(message.isPersistent(), message.priority(), message.expirationMs() != 0);
+        boolean isInquiry = delivery.properties().containsKey("JMS_Epona_Xid");
+        ModelViolation.unless(
+                message.destination().equals(delivery.destination())
+                        && headers.equals(delivery.headers())
+                        && message.labels().equals(ModelMessageProperties.of(delivery.properties()))
+                        && (isInquiry || Arrays.equals(message.body().bytes(), delivery.body())),
+                "message has changed",
+                () -> "expected=" + copy + " got=" + delivery + " " + delivery.headers() + " " + delivery.properties()
+                        + " length=" + delivery.body().length);
+    }
+
+    /** Of what became ready in this step, the broker may have delivered some before it had the rest. */
+    private boolean precedes(ModelMessageCopy first, ModelMessageCopy second) {
+        boolean cameBefore = first.enteredStep == topology.step
+                && second.enteredStep == topology.step
+                && isSamePriority(first, second)
+                && !topology.unordered.contains(first);
+        return ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0
+                && (first.readyStep < topology.step || cameBefore);
+    }
+
+    private static boolean isSamePriority(ModelMessageCopy first, ModelMessageCopy second) {
+        return first.message().priority() == second.message().priority();
+    }
+
+    /** A consumer that still has credit must have got all that it can. */
+    void checkNothingIsWithheld(ModelConsumer consumer) {
+        for (ModelMessageCopy copy : indexOf(consumer).ready) {
+            ModelViolation.unless(
+                    verdict(consumer, copy) != Verdict.MUST,
+                    "message is not delivered",
+                    () -> copy + " to " + consumer + topology.describe(consumer.source.address));
+        }
+    }
+
+    /** A consumer with credit left must not have lost a message to one with a lower priority. */
+    void checkPriority(ModelConsumer consumer, ModelMessageCopy delivered) {
+        ModelViolation.unless(
+                delivered.holder.spec.priority() >= consumer.spec.priority()
+                        || delivered.message().labels().group() != null
+                        || verdict(consumer, delivered) != Verdict.MUST,
+                "consumer priority is ignored",
+                () -> delivered + " instead of " + consumer);
+    }
+
+    private Verdict verdict(ModelConsumer consumer, ModelMessageCopy copy) {
+        ModelQueue source = consumer.source;
+        boolean isSelected = source.terms != null || consumer.spec.selector().selects(copy.message());
+        if (!isSelected || topology.policy(source.address).pauses("receivers")) {
+            return Verdict.NEVER;
+        }
+        Verdict exclusive = byExclusivity(consumer);
+        Verdict grouped = byGroup(consumer, copy);
+        return exclusive.compareTo(grouped) < 0 ? exclusive : grouped;
+    }
+
+    private Verdict byExclusivity(ModelConsumer consumer) {
+        ModelQueue source = consumer.source;
+        if (source.exclusivity == ModelQueue.Exclusivity.OFF) {
+            return Verdict.MUST;
+        }
+        boolean isOwned = source.owner != null && source.owner != consumer && !source.owner.isClosed;
+        List<ModelConsumer> elsewhere = indexOf(consumer).holders.stream()
+                .filter(holder -> holder != consumer)
+                .toList();
+        if (source.exclusivity == ModelQueue.Exclusivity.ON
+                && (isOwned || elsewhere.stream().anyMatch(holder -> isInOtherSession(holder, consumer)))) {
+            return Verdict.NEVER;
+        }
+        // A source that has become exclusive chooses its consumer when nothing is in flight.
+        boolean isChoosing = source.exclusivity == ModelQueue.Exclusivity.UNSETTLED && !consumer.held.isEmpty();
+        return source.consumers.size() == 1 && elsewhere.isEmpty() && !isChoosing ? Verdict.MUST : Verdict.MAY;
+    }
+
+    private static boolean isInOtherSession(ModelConsumer holder, ModelConsumer consumer) {
+        return holder != null && !holder.session().equals(consumer.session());
+    }
+
+    private Verdict byGroup(ModelConsumer consumer, ModelMessageCopy copy) {
+        Verdict verdict = Verdict.MUST;
+        if (copy.message().labels().group() == null) {
+            return verdict;
+        }
+        for (ModelMessageCopy other :
+                indexOf(consumer).unsettled(copy.message().labels().group())) {
+            boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
+            boolean isAhead = ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
+            boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;
+            if (isInOtherSession(other.holder, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
+                return Verdict.NEVER;
+            }
+            verdict = Verdict.MAY;
+        }
+        return verdict;
+    }
+}

@@ -1,0 +1,55 @@
+package io.epona.testing.model;
+
+import io.epona.testing.driver.ModelMessage;
+
+/** The entry of a message into a queue or topic. All its copies in subscriptions refer to it, and so does history. */
+final class ModelMessageArrival {
+    final ModelMessage message;
+    /** Why it was dead-lettered; empty if it never was. */
+    final String cause;
+
+    final boolean isReplayed;
+    /** The arrival of which this is a repetition in a subscription, or itself. */
+    final ModelMessageArrival original;
+
+    long order;
+    long timeMs;
+    /** 0 if it never had to wait. */
+    long dueMs;
+
+    /** Whether the broker may have left out the mark that {@link #isReplayed} stands for. */
+    boolean isMarkOptional;
+
+    boolean isCancelled;
+    /** Whether the log must have it; else it may. */
+    boolean isLogged;
+    /** The broker added it together with others, and it left before a browser could see their order. */
+    boolean isOrderUnknown;
+
+    ModelMessageArrival(ModelMessage message, String cause, boolean isReplayed, long dueMs) {
+        this.message = message;
+        this.cause = cause;
+        this.isReplayed = isReplayed;
+        this.dueMs = dueMs;
+        original = this;
+    }
+
+    private ModelMessageArrival(ModelMessageArrival original) {
+        this.original = original;
+        message = original.message.movedTo(original.message.destination(), 0);
+        cause = original.cause;
+        isReplayed = true;
+        order = original.order;
+        timeMs = original.timeMs;
+        dueMs = original.dueMs;
+    }
+
+    static ModelMessageArrival of(ModelMessage message) {
+        return new ModelMessageArrival(message, "", false, message.deliveryTimeMs());
+    }
+
+    /** As a subscription gets it from history. */
+    ModelMessageArrival repeated() {
+        return new ModelMessageArrival(this);
+    }
+}

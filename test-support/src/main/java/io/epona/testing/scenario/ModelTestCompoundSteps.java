@@ -1,0 +1,178 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelQueue;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Random sequences of steps about one destination. Independent operations would seldom get that far. */
+final class ModelTestCompoundSteps {
+    private static final ModelDestinationName ARCHIVE = ModelDestinationName.topic("archive");
+    private static final int MAX_SOURCES = 30;
+    private static final int MAX_ARCHIVED = 100;
+
+    private ModelTestCompoundSteps() {}
+
+    /** Topics with different rules share a wildcard subscription. Then its parts may end, in any order. */
+    static void shareSubscription(ModelTestRunContext run) {
+        if (run.topology.sources().size() >= MAX_SOURCES) {
+            return;
+        }
+        ModelConsumer consumer = ModelTestConsumerSteps.open(
+                run,
+                ModelTestConsumerSteps.spec(
+                        run,
+                        run.pick(run.sessions()),
+                        ModelDestinationName.topic("#"),
+                        "all" + run.nextId(),
+                        ModelConsumerSpec.NOW));
+        if (consumer == null) {
+            return;
+        }
+        run.verify();
+        ModelDestinationName topic = run.pick(run.swarm.topics());
+        Map<String, String> rules =
+                new RandomDestinationProperties(run.swarm.setup().features(), run.random, List.of()).backlogRules();
+        if (!rules.isEmpty()) {
+            setProperties(run, topic, rules);
+        }
+        for (ModelDestinationName each : run.swarm.topics()) {
+            sendTo(run, each);
+        }
+        sendTo(run, topic);
+        if (run.has(ModelTestFeature.DELETION) && !run.oneIn(3)) {
+            boolean isTopicFirst = !run.oneIn(3);
+            if (isTopicFirst) {
+                delete(run, topic);
+            }
+            end(run, consumer);
+            if (!isTopicFirst) {
+                delete(run, topic);
+            }
+            ModelTestFaultSteps.passTime(run);
+        }
+    }
+
+    /** Comparing lets the broker's timers run. Where the model allows it, the next step comes before they do. */
+    private static void verifyIfNeeded(ModelTestRunContext run) {
+        if (run.hasCrashed() || !run.model.schedules().all().isEmpty()) {
+            run.verify();
+        }
+    }
+
+    private static void setProperties(ModelTestRunContext run, ModelDestinationName destination, Map<String, String> changes) {
+        ModelTestAdminSteps.setProperties(run, destination, changes);
+        run.verify();
+    }
+
+    private static void sendTo(ModelTestRunContext run, ModelDestinationName destination) {
+        ModelTestProducerSteps.sendTo(run, destination);
+        run.verify();
+    }
+
+    private static void delete(ModelTestRunContext run, ModelDestinationName topic) {
+        if (run.topology.find(topic) != null) {
+            ModelTestAdminSteps.delete(run, topic);
+            if (run.topology.isRestricted(topic)) {
+                // The pattern's limits now apply to what wildcard subscriptions have of it, and may evict at once.
+                run.verify();
+            }
+            verifyIfNeeded(run);
+        }
+    }
+
+    /** The consumer has had no credit, so it holds nothing. */
+    private static void close(ModelTestRunContext run, ModelConsumer consumer) {
+        if (ModelTestConsumerSteps.openConsumers(run).contains(consumer)) {
+            ModelTestConsumerSteps.close(run, consumer, List.of());
+        }
+    }
+
+    private static void end(ModelTestRunContext run, ModelConsumer consumer) {
+        ModelQueue source = consumer.source();
+        close(run, consumer);
+        if (source.isDurable() && run.topology.sources().contains(source)) {
+            ModelTestConsumerSteps.unsubscribe(run, source);
+            verifyIfNeeded(run);
+        }
+    }
+
+    /** Writes about as much as is retained, so that a backlog or a transaction may lie across the log's start, and reads that. */
+    static void outgrowRetention(ModelTestRunContext run) {
+        boolean isAffordable = run.topology.sources().size() < MAX_SOURCES
+                && (run.topology.find(ARCHIVE) == null
+                        || run.model.history().messages(ARCHIVE).size() < MAX_ARCHIVED);
+        if (!isAffordable) {
+            return;
+        }
+        int retained = run.pick(List.of(200_000, 700_000, 700_000));
+        limitRetention(run, retained);
+        if (run.oneIn(4)) {
+            leaveBacklog(run);
+            ModelTestHistorySteps.seek(run, point(run), ARCHIVE::equals);
+            return;
+        }
+        // Older messages that wait would hold the log's start where the transaction begins.
+        ModelTestProducerSteps.churn(run);
+        run.verify();
+        interleave(run, run.random.nextInt(retained * 3 / 4, retained * 5 / 4));
+        long fromMs = point(run);
+        if (ModelTestHistorySteps.canSubscribe(run, ARCHIVE, fromMs)) {
+            ModelTestHistorySteps.subscribe(run, ModelTestConsumerSteps.durable(run, ARCHIVE, "past", fromMs));
+        }
+    }
+
+    private static long point(ModelTestRunContext run) {
+        return run.oneIn(4) ? run.ticksMs.get(run.ticksMs.size() - 1) : ModelConsumerSpec.START;
+    }
+
+    private static void leaveBacklog(ModelTestRunContext run) {
+        ModelConsumer consumer = ModelTestConsumerSteps.open(run, ModelTestConsumerSteps.durable(run, ARCHIVE, "away", ModelConsumerSpec.NOW));
+        close(run, consumer);
+        sendTo(run, ARCHIVE);
+        ModelTestProducerSteps.turnLogOver(run);
+    }
+
+    /** The log is as long as the longest retention of any destination. */
+    private static void limitRetention(ModelTestRunContext run, int length) {
+        Map<String, String> changes = new TreeMap<>(Map.of("retentionMs", "0", "retentionBytes", "" + length));
+        for (ModelDestination each : List.copyOf(run.topology.destinations())) {
+            if (each.properties().containsKey("retentionMs")) {
+                setProperties(run, each.address(), changes);
+            }
+        }
+        changes.putAll(ModelTestProducerSteps.UNLIMITED);
+        changes.put("paused", null);
+        changes.put("lastValueKey", null);
+        setProperties(run, ARCHIVE, changes);
+    }
+
+    /** Sends about so many bytes, some of them in one long transaction if there can be any. */
+    private static void interleave(ModelTestRunContext run, int length) {
+        ModelSessionId session = ModelTestProducerSteps.transactedSession(run);
+        for (int sent = 0; sent < length; ) {
+            int size = run.random.nextInt(1, 7) * RandomDestinationProperties.BYTE_UNIT;
+            List<ModelMessage> messages = List.of(run.messages.filler(ARCHIVE, size));
+            if (session != null && (sent == 0 || run.oneIn(4))) {
+                ModelTestProducerSteps.sendInTransaction(run, session, messages);
+            } else {
+                ModelTestProducerSteps.send(run, ModelTestProducerSteps.plainSession(run), messages);
+            }
+            run.verify();
+            sent += size;
+        }
+        ModelTestFaultSteps.passTime(run, 1);
+        run.verify();
+        if (session != null) {
+            ModelTestSettlementSteps.commit(run, session);
+            run.verify();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ModelScheduleSpec;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelDestination;
+import io.epona.testing.model.ModelMessageCopy;
+import io.epona.testing.model.ModelQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The end of a run: after a restart, every message that the model has left must be delivered, and the log must shrink. */
+final class ModelTestDrainCheck {
+    /** Longer than any delay. */
+    private static final int WAIT_SECONDS = 10;
+
+    private static final int BATCH = 10_000;
+
+    private ModelTestDrainCheck() {}
+
+    static void run(ModelTestRunContext run) {
+        run.note("drain");
+        ModelTestSettlementSteps.releaseAll(run, run.sessions());
+        for (ModelConsumer consumer : ModelTestConsumerSteps.openConsumers(run)) {
+            ModelTestConsumerSteps.close(run, consumer, List.of());
+            run.verify();
+        }
+        for (ModelScheduleSpec schedule : run.model.schedules().all()) {
+            ModelTestAdminSteps.deleteSchedule(run, schedule);
+            run.verify();
+        }
+        for (String branch : run.model.transactions().prepared()) {
+            ModelTestSettlementSteps.decide(
+                    run, branch, run.model.transactions().decisionsFor(branch).get(0));
+            run.verify();
+        }
+        if (run.has(ModelTestFeature.VIRTUAL_TIME)) {
+            ModelTestFaultSteps.passTime(run, WAIT_SECONDS);
+            run.verify();
+        }
+        ModelTestFaultSteps.restart(run, ModelTestRestartKind.POWER_LOSS, Set.of());
+        run.verify();
+        liftRestrictions(run);
+        consumeAll(run);
+        if (!run.swarm.setup().patternSettings().containsKey("retentionMs")) {
+            run.faults.checkLogIsBounded();
+        }
+    }
+
+    private static void liftRestrictions(ModelTestRunContext run) {
+        Map<String, String> changes = new TreeMap<>(Map.of("retentionMs", "0", "retentionBytes", "0"));
+        changes.put("paused", null);
+        for (ModelDestination destination : run.topology.destinations()) {
+            if (!destination.address().isTemporary()
+                    && !destination.properties().isEmpty()) {
+                ModelTestAdminSteps.setProperties(run, destination.address(), changes);
+                run.verify();
+            }
+        }
+    }
+
+    private static void consumeAll(ModelTestRunContext run) {
+        List<ModelConsumer> consumers = new ArrayList<>();
+        for (ModelQueue source : run.topology.sources()) {
+            if (source.isDurable() && source.size() > 0) {
+                ModelConsumerSpec spec =
+                        ModelTestConsumerSteps.rejoin(run, source, new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+                run.expect(true, run.clients.open(spec));
+                consumers.add(run.model.open(spec));
+            }
+        }
+        boolean hasReceived = true;
+        while (hasReceived) {
+            run.note("receive and acknowledge everything");
+            for (ModelConsumer consumer : consumers) {
+                run.clients.pull(consumer.id(), BATCH);
+                consumer.setCredit(BATCH);
+            }
+            run.verify();
+            consumers.forEach(consumer -> consumer.setCredit(0));
+            hasReceived = acknowledgeAll(run, consumers);
+        }
+    }
+
+    private static boolean acknowledgeAll(ModelTestRunContext run, List<ModelConsumer> consumers) {
+        boolean isAny = false;
+        for (ModelSessionId session : run.sessions()) {
+            List<ModelMessageCopy> held = consumers.stream()
+                    .filter(consumer -> consumer.session().equals(session))
+                    .flatMap(consumer -> consumer.held().stream())
+                    .toList();
+            if (!held.isEmpty()) {
+                run.expect(true, run.clients.commit(session, ModelTestRunContext.deliveries(held)));
+                run.model.commit(session, held);
+                run.verify();
+                isAny = true;
+            }
+        }
+        return isAny;
+    }
+}

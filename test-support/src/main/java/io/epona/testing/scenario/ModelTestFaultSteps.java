@@ -1,0 +1,142 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.model.ModelMessageCopy;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Time, crashes, lost clients and a full disk. */
+final class ModelTestFaultSteps {
+    private static final int FULL_DISK_STEPS = 8;
+
+    private ModelTestFaultSteps() {}
+
+    static void setClock(ModelTestRunContext run, long nowMs) {
+        run.note("set the clock to " + nowMs);
+        run.faults.setClock(nowMs);
+    }
+
+    /** A minute at most, so that a schedule is due once. */
+    static void passTime(ModelTestRunContext run) {
+        passTime(run, run.pick(List.of(1, 1, 2, 3, 7, 30, 60)));
+    }
+
+    static void passTime(ModelTestRunContext run, int seconds) {
+        long nowMs = (run.faults.nowMs() / 1_000 + seconds) * 1_000;
+        run.ticksMs.add(nowMs);
+        run.crashable(false, () -> {
+            setClock(run, nowMs);
+            return null;
+        });
+        run.model.setClock(nowMs);
+    }
+
+    /** The clock is wrong for a while, perhaps through a restart. Nothing may happen twice, or be lost, because of that. */
+    static void setClockBack(ModelTestRunContext run) {
+        long nowMs = run.faults.nowMs();
+        setClock(run, nowMs - run.pick(List.of(1_000L, 90_000L, 86_400_000L)));
+        // A broker that starts with this clock would have messages wait again that were due.
+        boolean isRestarted = run.has(ModelTestFeature.RESTARTS) && run.oneIn(2) && run.mayDrift() && !run.model.hasDueTimes();
+        if (isRestarted) {
+            run.note("restart");
+            run.faults.restart(ModelTestRestartKind.KILL, Set.of());
+            run.onRestart(Set.of());
+        }
+        setClock(run, nowMs + (isRestarted ? 30 : 0));
+    }
+
+    static void restart(ModelTestRunContext run) {
+        Set<Integer> lost = new TreeSet<>();
+        // A real broker would wait for them for the whole grace period.
+        if (run.has(ModelTestFeature.CLIENT_FAILURES) && run.has(ModelTestFeature.VIRTUAL_TIME)) {
+            IntStream.range(0, ModelSessionId.CLIENTS).filter(client -> run.oneIn(4)).forEach(lost::add);
+        }
+        restart(run, run.pick(List.of(ModelTestRestartKind.values())), lost);
+    }
+
+    static void restart(ModelTestRunContext run, ModelTestRestartKind how, Set<Integer> lostClients) {
+        if (run.mayDrift()) {
+            run.note("restart " + how + (lostClients.isEmpty() ? "" : " without clients " + lostClients));
+            run.faults.restart(how, lostClients);
+            run.onRestart(lostClients);
+        }
+    }
+
+    static void dropSocket(ModelTestRunContext run) {
+        int client = run.random.nextInt(ModelSessionId.CLIENTS);
+        run.note("drop the socket of client " + client);
+        run.faults.dropSocket(client);
+        run.model.resume(client);
+    }
+
+    static void loseClient(ModelTestRunContext run) {
+        int client = run.random.nextInt(ModelSessionId.CLIENTS);
+        run.note("lose client " + client);
+        run.faults.loseClient(client);
+        run.model.replaceClient(client);
+    }
+
+    /** While the disk is full, sends may be rejected, and consumers go on. */
+    static void fillDisk(ModelTestRunContext run) {
+        run.note("fill the disk");
+        run.model.history().forgetRetention();
+        if (run.faults.setDiskFull(true)) {
+            run.topology.setDiskFull(true);
+            for (int i = 0; i < FULL_DISK_STEPS; i++) {
+                stepOnFullDisk(run);
+                run.verify();
+            }
+        }
+        run.note("free the disk");
+        run.faults.setDiskFull(false);
+        run.topology.setDiskFull(false);
+        run.model.history().forgetRetention();
+    }
+
+    private static void stepOnFullDisk(ModelTestRunContext run) {
+        switch (run.random.nextInt(7)) {
+            case 0, 1 -> sendOnFullDisk(run);
+            case 2, 3 -> ModelTestConsumerSteps.receive(run);
+            case 4, 5 -> acknowledge(run);
+            default -> restartOnFullDisk(run);
+        }
+    }
+
+    /** A transaction that is sent again to a full disk would fail. */
+    private static void restartOnFullDisk(ModelTestRunContext run) {
+        if (run.sessions().stream()
+                .allMatch(each -> run.model.transactions().pending(each).isEmpty())) {
+            restart(run, ModelTestRestartKind.KILL, Set.of());
+        }
+    }
+
+    private static void sendOnFullDisk(ModelTestRunContext run) {
+        ModelDestinationName queue = run.existing(address -> !address.isTopic() && !run.topology.isClosed(address));
+        if (queue != null) {
+            ModelSessionId session = ModelTestProducerSteps.plainSession(run);
+            ModelMessage message =
+                    run.messages.next(run.random, queue, 1, run.faults.nowMs()).asPersistent();
+            run.note("send " + session + " " + message);
+            if (run.clients.send(session, List.of(message)).get(0).isAccepted()) {
+                run.model.publish(session, message);
+            }
+        }
+    }
+
+    private static void acknowledge(ModelTestRunContext run) {
+        ModelSessionId session = ModelTestSettlementSteps.busySession(
+                run, each -> run.model.transactions().pending(each).isEmpty());
+        if (session != null) {
+            List<ModelMessageCopy> consumed = ModelTestSettlementSteps.seen(run, session);
+            run.note("commit " + session + " " + ModelTestRunContext.shortened(ModelTestRunContext.deliveries(consumed)));
+            run.expect(true, run.clients.commit(session, ModelTestRunContext.deliveries(consumed)));
+            run.model.commit(session, consumed);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.model.MessageHistoryModel;
+import io.epona.testing.model.ModelQueue;
+import io.epona.testing.model.ModelViolation;
+import io.epona.testing.model.DestinationTopologyModel;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Scenario steps that read history. Without retention the broker may report a gap, but what it delivers must be exact.
+ */
+final class ModelTestHistorySteps {
+    /** So that replays of replays do not grow without bound. */
+    private static final int MAX_HISTORY = 300;
+
+    private ModelTestHistorySteps() {}
+
+    private static boolean isReadable(ModelTestRunContext run, ModelDestinationName source, long fromMs) {
+        MessageHistoryModel history = run.model.history();
+        return !source.isPattern()
+                && history.wasLogged(source, fromMs)
+                && history.isOrderKnown(source, fromMs)
+                && history.messages(source).size() < MAX_HISTORY
+                && (!source.isTopic() || history.hasRetention(source));
+    }
+
+    /** Whether the request took effect; it must have, if all of the history is retained. */
+    private static boolean isDone(ModelTestRunContext run, ModelDestinationName source, long fromMs, ModelTestBrokerResponse result) {
+        boolean mayBeGap = !run.model.history().isRetained(source, fromMs);
+        run.expect(result.isAccepted() || !mayBeGap, result);
+        return result.isAccepted();
+    }
+
+    static void replay(ModelTestRunContext run) {
+        long fromMs = run.pick(run.ticksMs);
+        ModelDestinationName source = run.existing(address -> isReadable(run, address, fromMs));
+        // A replay is done in parts, between which limits and last values take effect.
+        ModelDestinationName target = run.existing(address ->
+                !address.isTopic() && (!run.topology.isRestricted(address) || source != null && isShort(run, source)));
+        if (source == null || target == null) {
+            return;
+        }
+        Long laterMs = run.pick(run.ticksMs.stream().filter(tickMs -> tickMs > fromMs));
+        long toMs = laterMs == null || run.oneIn(2) ? 0 : laterMs;
+        ModelSelector selector = run.selector();
+        run.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
+        Supplier<ModelTestBrokerResponse> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
+        ModelTestBrokerResponse result =
+                run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
+        if (isDone(run, source, fromMs, result)) {
+            run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), result);
+        }
+    }
+
+    private static boolean isShort(ModelTestRunContext run, ModelDestinationName source) {
+        return run.model.history().messages(source).size() <= 1;
+    }
+
+    private static long point(ModelTestRunContext run) {
+        return run.oneIn(2) ? ModelConsumerSpec.START : run.pick(run.ticksMs);
+    }
+
+    /** How many messages the broker has added to the subscriptions of a topic, beyond those that the model has. */
+    private static long added(ModelTestRunContext run, ModelDestinationName topic) {
+        return run.admin.destinations().get(topic).messages()
+                - DestinationTopologyModel.stateOf(run.topology.sourcesOf(topic), Map.of()).messages();
+    }
+
+    /** Limits and last values would remove messages before {@link #added} has counted them. */
+    private static boolean isCountable(ModelTestRunContext run, ModelDestinationName topic) {
+        return !run.topology.isRestricted(topic);
+    }
+
+    private static void catchUp(ModelTestRunContext run, ModelQueue subscription, long fromMs) {
+        boolean isExact =
+                fromMs != ModelConsumerSpec.START || run.model.history().isRetained(subscription.address(), fromMs);
+        run.model.history().seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(run, subscription.address()));
+    }
+
+    static void seek(ModelTestRunContext run) {
+        seek(run, run.oneIn(5) ? ModelConsumerSpec.NOW : point(run), topic -> true);
+    }
+
+    static void seek(ModelTestRunContext run, long fromMs, Predicate<ModelDestinationName> isWanted) {
+        ModelQueue subscription = ModelTestConsumerSteps.durableSubscription(
+                run,
+                source -> isWanted.test(source.address())
+                        && (fromMs == ModelConsumerSpec.NOW
+                                || isReadable(run, source.address(), fromMs) && isCountable(run, source.address())));
+        if (subscription == null) {
+            return;
+        }
+        ModelConsumerSpec terms = subscription.terms();
+        run.note("seek " + subscription + " fromMs=" + fromMs);
+        Supplier<ModelTestBrokerResponse> call =
+                () -> run.admin.seek(ModelSessionId.clientId(terms.session().client()), terms.subscription(), fromMs);
+        if (!subscription.isIdle()) {
+            run.expect(false, call.get());
+            return;
+        }
+        // A seek backwards that is repeated after it has taken effect is one forwards.
+        boolean isRepeatable = fromMs == ModelConsumerSpec.START
+                && run.model.history().isRetained(subscription.address(), fromMs)
+                && !run.model.hasVolatileState();
+        ModelTestBrokerResponse result = isRepeatable ? run.crashable(false, call) : call.get();
+        if (fromMs <= ModelConsumerSpec.START) {
+            run.expect(true, result);
+        }
+        if (isDone(run, subscription.address(), fromMs, result)) {
+            catchUp(run, subscription, fromMs);
+        }
+    }
+
+    static void subscribe(ModelTestRunContext run) {
+        long fromMs = point(run);
+        ModelDestinationName topic = run.existing(address -> canSubscribe(run, address, fromMs));
+        if (topic != null) {
+            subscribe(run, ModelTestConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs));
+        }
+    }
+
+    static boolean canSubscribe(ModelTestRunContext run, ModelDestinationName address, long fromMs) {
+        return address.isTopic() && isReadable(run, address, fromMs) && isCountable(run, address);
+    }
+
+    static void subscribe(ModelTestRunContext run, ModelConsumerSpec spec) {
+        run.note("open " + spec);
+        if (isDone(run, spec.destination(), spec.fromMs(), run.clients.open(spec))) {
+            catchUp(run, run.model.open(spec).source(), spec.fromMs());
+        }
+    }
+
+    static void search(ModelTestRunContext run) {
+        ModelDestinationName destination =
+                run.existing(address -> run.model.history().isRetained(address, 0));
+        ModelMessage message =
+                destination == null ? null : run.pick(run.model.history().messages(destination));
+        if (message != null && message.id().startsWith("m")) {
+            run.note("search " + message);
+            ModelViolation.unless(run.admin.isStored(message), "retained message is not found", message::toString);
+        }
+    }
+}

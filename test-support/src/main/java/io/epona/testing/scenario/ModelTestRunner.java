@@ -1,0 +1,148 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.ModelTestBrokerDriver;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.model.InconclusiveModelTestException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs seeds against a broker and the reference model. A failure names its seed and the fewest operations found to cause it. */
+public final class ModelTestRunner {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ModelTestRunner.class);
+
+    private final Function<ModelTestBrokerSetup, ModelTestBrokerDriver> drivers;
+    private final Set<ModelTestFeature> supported;
+    private final int operationCount;
+    private final int shrinkRuns;
+    private int inconclusiveCount;
+
+    /**
+     * @param drivers starts a broker with an empty store
+     * @param supported the features that the driver has
+     * @param shrinkRuns how many runs may be spent on shortening one that fails
+     */
+    public ModelTestRunner(
+            Function<ModelTestBrokerSetup, ModelTestBrokerDriver> drivers, Set<ModelTestFeature> supported, int operationCount, int shrinkRuns) {
+        this.drivers = drivers;
+        this.supported = supported;
+        this.operationCount = operationCount;
+        this.shrinkRuns = shrinkRuns;
+    }
+
+    /** @param cause null if the run has passed */
+    private record Outcome(List<String> trace, int doneCount, Throwable cause) {
+        /** What failures have in common that are likely to be the same. */
+        String kind() {
+            return cause == null
+                    ? ""
+                    : cause.getClass() + String.valueOf(cause.getMessage()).replaceAll("(?s)[:=].*", "");
+        }
+    }
+
+    /**
+     * Runs the seeds from 1 on; or the one that the system property {@code epona.seed} names; or, with {@code epona.minutes},
+     * fresh ones for so long.
+     */
+    public void runSeeds(int count) {
+        Long single = Long.getLong("epona.seed");
+        long minutes = Long.getLong("epona.minutes", 0);
+        if (single != null) {
+            run(single);
+        } else if (minutes == 0) {
+            LongStream.rangeClosed(1, count).forEach(this::run);
+        } else {
+            long first = new Random().nextLong(Long.MAX_VALUE / 2);
+            long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);
+            long seed = first;
+            while (System.nanoTime() - endNs < 0) {
+                run(seed++);
+            }
+            LOGGER.warn(
+                    "fresh seeds have passed: first={} count={} inconclusive={} minutes={}",
+                    first,
+                    seed - first,
+                    inconclusiveCount,
+                    minutes);
+        }
+    }
+
+    /** @throws AssertionError if the broker departs from the model */
+    public void run(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        ModelTestFeatureSelection swarm = new ModelTestFeatureSelection(seed, supported, random);
+        List<ModelTestOperation> operations = ModelTestOperation.draw(swarm.setup(), random, operationCount);
+        Outcome outcome = run(swarm, operations);
+        if (outcome.cause() != null) {
+            Outcome shortest = shrink(swarm, operations, outcome);
+            throw new AssertionError(
+                    "rerun with -Depona.seed=" + seed + "\n" + swarm.setup() + "\n"
+                            + String.join("\n", shortest.trace()) + "\n" + shortest.cause(),
+                    shortest.cause());
+        }
+    }
+
+    /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
+    public List<String> trace(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        ModelTestFeatureSelection swarm = new ModelTestFeatureSelection(seed, supported, random);
+        List<ModelTestOperation> operations = ModelTestOperation.draw(swarm.setup(), random, operationCount);
+        return run(swarm, operations).trace();
+    }
+
+    private Outcome run(ModelTestFeatureSelection swarm, List<ModelTestOperation> operations) {
+        List<String> trace = new ArrayList<>();
+        int doneCount = 0;
+        try (ModelTestBrokerDriver driver = drivers.apply(swarm.setup())) {
+            ModelTestRunContext run = new ModelTestRunContext(swarm, driver, trace);
+            for (ModelTestOperation operation : operations) {
+                doneCount++;
+                run.begin(operation.seed());
+                int lines = trace.size();
+                operation.kind().apply(run);
+                if (trace.size() > lines) {
+                    run.verify();
+                }
+            }
+            run.begin(swarm.setup().seed());
+            ModelTestDrainCheck.run(run);
+            return new Outcome(trace, doneCount, null);
+        } catch (InconclusiveModelTestException e) {
+            inconclusiveCount++;
+            return new Outcome(trace, doneCount, e.getSuppressed().length == 0 ? null : e.getSuppressed()[0]);
+        } catch (RuntimeException | AssertionError e) {
+            return new Outcome(trace, doneCount, e);
+        }
+    }
+
+    /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
+    private Outcome shrink(ModelTestFeatureSelection swarm, List<ModelTestOperation> all, Outcome failure) {
+        Outcome shortest = failure;
+        List<ModelTestOperation> operations = all.subList(0, failure.doneCount());
+        int runsLeft = shrinkRuns;
+        for (int length = operations.size() / 2; length > 0 && runsLeft > 0; ) {
+            int before = operations.size();
+            for (int end = operations.size();
+                    end > 0 && runsLeft-- > 0;
+                    end = Math.min(end - length, operations.size())) {
+                List<ModelTestOperation> shorter = new ArrayList<>(operations);
+                shorter.subList(Math.max(0, end - length), end).clear();
+                Outcome outcome = run(swarm, shorter);
+                if (outcome.kind().equals(failure.kind())) {
+                    shortest = outcome;
+                    operations = shorter.subList(0, outcome.doneCount());
+                }
+            }
+            length = length == 1 && operations.size() < before ? 1 : length / 2;
+        }
+        return shortest;
+    }
+}
