@@ -4,8 +4,8 @@ import io.aeron.cluster.service.Cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.cluster.NodeStateForJoin.Phase;
@@ -80,9 +80,8 @@ public final class AeronAgreement implements Agreement {
         Module base = Object.class.getModule();
         Module aeron = Cluster.class.getModule();
         if (!base.isExported("jdk.internal.misc", aeron) || !base.isOpen("java.util.zip", aeron)) {
-            throw new IllegalStateException(
-                    "a cluster node needs these JVM flags, which the epona launcher sets: "
-                            + String.join(" ", JVM_FLAGS));
+            throw new IllegalStateException("a cluster node needs these JVM flags, which the epona launcher sets: "
+                    + String.join(" ", JVM_FLAGS));
         }
     }
 

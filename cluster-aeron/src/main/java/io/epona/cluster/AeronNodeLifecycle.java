@@ -78,7 +78,8 @@ final class AeronNodeLifecycle implements AutoCloseable {
             launched.join();
         } catch (CompletionException e) {
             close();
-            throw new IOException("consensus module cannot start: " + e.getCause().getMessage(), e.getCause());
+            throw new IOException(
+                    "consensus module cannot start: " + e.getCause().getMessage(), e.getCause());
         }
     }
 

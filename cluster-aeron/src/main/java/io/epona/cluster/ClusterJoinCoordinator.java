@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.OfflineReplicationApplier;
-import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.NodeStateForJoin.Phase;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
@@ -51,7 +51,8 @@ final class ClusterJoinCoordinator {
         resync = new Resync(context, isClosed);
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
         // Before the others can ask, or they would start a new cluster without this journal.
-        journalId = directory.isMember() ? ResyncJournalFile.NO_JOURNAL : ResyncJournalFile.journalId(directory.journal());
+        journalId =
+                directory.isMember() ? ResyncJournalFile.NO_JOURNAL : ResyncJournalFile.journalId(directory.journal());
     }
 
     /**
@@ -79,7 +80,8 @@ final class ClusterJoinCoordinator {
         if (!isOrigin) {
             throw new IOException("node has no files to give");
         }
-        return ResyncPinnedFiles.of(new ResyncPinnedJournal(ResyncJournalFile.ofJournal(directory.journal(), Long.MAX_VALUE), () -> true));
+        return ResyncPinnedFiles.of(
+                new ResyncPinnedJournal(ResyncJournalFile.ofJournal(directory.journal(), Long.MAX_VALUE), () -> true));
     }
 
     /** Blocks until the node may start. */
@@ -124,7 +126,8 @@ final class ClusterJoinCoordinator {
      *
      * @throws IOException if a quorum does, so that this node's directory is the wrong one
      */
-    static List<NodeStatusReport> foreignMembers(ClusterNodeContext context, List<NodeStatusReport> others) throws IOException {
+    static List<NodeStatusReport> foreignMembers(ClusterNodeContext context, List<NodeStatusReport> others)
+            throws IOException {
         long own = context.directory().clusterId();
         List<NodeStatusReport> strangers = others.stream()
                 .filter(other -> own != 0 && other.clusterId() != 0 && other.clusterId() != own)

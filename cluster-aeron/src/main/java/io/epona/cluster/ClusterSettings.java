@@ -122,7 +122,8 @@ public record ClusterSettings(
     /** A power of two, and no shorter than a term buffer. */
     int logFileLength() {
         return (int) Math.max(
-                AeronAgentLauncher.LOG_TERM_LENGTH, Math.min(MAX_LOG_FILE_LENGTH, Long.highestOneBit(logLength) / LOG_FILES));
+                AeronAgentLauncher.LOG_TERM_LENGTH,
+                Math.min(MAX_LOG_FILE_LENGTH, Long.highestOneBit(logLength) / LOG_FILES));
     }
 
     /** With less free space a node's disk counts as full. */

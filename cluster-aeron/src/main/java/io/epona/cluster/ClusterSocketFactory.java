@@ -1,10 +1,10 @@
 package io.epona.cluster;
 
-import io.epona.cluster.net.MemberDnsCache;
-import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.AeronUdpSocketSelector;
-import io.epona.cluster.net.InterNodeTls;
+import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterUdpSourcePorts;
+import io.epona.cluster.net.InterNodeTls;
+import io.epona.cluster.net.MemberDnsCache;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
@@ -63,7 +63,8 @@ final class ClusterSocketFactory {
     }
 
     AeronUdpSocketSelector openSockets() throws IOException {
-        return new AeronUdpSocketSelector(ClusterUdpSourcePorts.parse(settings.network().sourcePorts()), protection, this::memberAt);
+        return new AeronUdpSocketSelector(
+                ClusterUdpSourcePorts.parse(settings.network().sourcePorts()), protection, this::memberAt);
     }
 
     private int memberAt(String endpoint) {

@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +51,10 @@ final class NodeDiskSpaceMonitor {
     }
 
     /** @param reports of the others, with their disk usage if this node {@link #isSuspended} */
-    void run(ClusterMembershipRunner membership, NodeStatusReport own, List<NodeStatusReport> reports) throws IOException {
-        List<NodeStatusReport> all = Stream.concat(Stream.of(own), reports.stream()).toList();
+    void run(ClusterMembershipRunner membership, NodeStatusReport own, List<NodeStatusReport> reports)
+            throws IOException {
+        List<NodeStatusReport> all =
+                Stream.concat(Stream.of(own), reports.stream()).toList();
         boolean isEnough = all.stream().filter(each -> !each.health().isFull()).count()
                 >= context.settings().quorum();
         if (isFull && !isSuspended && isEnough) {

@@ -16,7 +16,8 @@ public record NodeFormatVersions(int supported, int active) {
     public static final int NOT_OPEN = 0;
 
     /** Stands for a release that advertises nothing. */
-    static final NodeFormatVersions BASELINE = new NodeFormatVersions(EffectsSchemaVersions.BASELINE, EffectsSchemaVersions.BASELINE);
+    static final NodeFormatVersions BASELINE =
+            new NodeFormatVersions(EffectsSchemaVersions.BASELINE, EffectsSchemaVersions.BASELINE);
 
     /** Such a release responds with its state, which starts with a node number and never with this. */
     private static final int MARK = 0x464F524D;

@@ -13,7 +13,8 @@ import java.io.IOException;
  * @param commitPosition its commit position
  * @param logStart where its Raft log begins; an earlier release reports it only as the leader
  */
-record NodeStateForJoin(int node, String members, Phase phase, long journalId, long term, long commitPosition, long logStart) {
+record NodeStateForJoin(
+        int node, String members, Phase phase, long journalId, long term, long commitPosition, long logStart) {
     /** How far a node has come. */
     enum Phase {
         /** It has no data, and does not know yet whether the others have. */

@@ -46,7 +46,8 @@ record NodeStatusReport(
         static final Details NONE = new Details(Long.MAX_VALUE, 0);
     }
 
-    static NodeStatusReport ofEarlierRelease(NodeStateForJoin state, ClusterNodeHealth health, NodeFormatVersions format) {
+    static NodeStatusReport ofEarlierRelease(
+            NodeStateForJoin state, ClusterNodeHealth health, NodeFormatVersions format) {
         Role role =
                 switch (state.phase()) {
                     case LEADS -> Role.LEADER;

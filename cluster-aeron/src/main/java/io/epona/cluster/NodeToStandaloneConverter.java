@@ -1,14 +1,14 @@
 package io.epona.cluster;
 
-import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.replica.OfflineReplicationApplier;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.OfflineReplicationApplier;
+import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.log.RaftProposalFragment;
 import io.epona.cluster.log.RaftEntryDecoder;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftProposalFragment;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.Closeable;
@@ -41,7 +41,8 @@ public final class NodeToStandaloneConverter {
         AeronAgreement.requireJvmFlags();
         Path cluster = data.resolve("cluster");
         Path journal = data.resolve("journal");
-        if (!ResyncJournalFile.isOfClusterNode(data) || ResyncJournalFile.journalId(journal) == ResyncJournalFile.NO_JOURNAL) {
+        if (!ResyncJournalFile.isOfClusterNode(data)
+                || ResyncJournalFile.journalId(journal) == ResyncJournalFile.NO_JOURNAL) {
             throw new IOException("this is no directory of a cluster node with a journal: directory=" + data);
         }
         Closeable lock = NodeDataDirectories.lock(cluster);

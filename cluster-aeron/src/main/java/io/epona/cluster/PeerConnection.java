@@ -78,7 +78,8 @@ final class PeerConnection implements AutoCloseable {
     }
 
     /** Empty from an earlier release, which has closed the connection. */
-    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection) throws IOException {
+    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
+            throws IOException {
         begin(PeerRequestServer.ASK_REPORT);
         out.writeLong(query.term());
         out.writeBoolean(query.wantsDiskUsage());

@@ -94,7 +94,8 @@ final class PeerHealthMonitor implements AutoCloseable {
         health = disk.measure(settings.get());
         alarm = context.directory().alarm();
         Optional<ClusterMembershipRunner> current = node.membership();
-        LastCommittedJournalBatch head = current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
+        LastCommittedJournalBatch head =
+                current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
         List<NodeStatusReport> reports =
                 context.peers().poll(new NodeStatusReport.Query(head.batchId().term(), disk.isSuspended()));
         NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);

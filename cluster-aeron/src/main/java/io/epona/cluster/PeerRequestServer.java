@@ -1,7 +1,7 @@
 package io.epona.cluster;
 
-import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.InterNodeTls;
 import java.io.BufferedInputStream;
@@ -104,7 +104,8 @@ final class PeerRequestServer implements AutoCloseable {
                 if (callers.size() > MAX_CALLERS || server.isClosed()) {
                     end(caller);
                 } else {
-                    ClusterNodeThreads.daemon("epona-node-port", () -> serve(caller)).start();
+                    ClusterNodeThreads.daemon("epona-node-port", () -> serve(caller))
+                            .start();
                 }
             } catch (IOException e) {
                 // The port was closed, or the caller has gone before it was accepted.
@@ -158,8 +159,10 @@ final class PeerRequestServer implements AutoCloseable {
                 case ASK_REPORT -> report(in, out, isAuthenticated);
                 case ASK_FILES -> give(caller, out);
                 case ASK_SCRUB -> node.scrub();
-                case ASK_HEALTH -> node.report(NodeStatusReport.Query.NONE).health().write(out);
-                case ASK_FORMAT -> node.report(NodeStatusReport.Query.NONE).format().write(out);
+                case ASK_HEALTH ->
+                    node.report(NodeStatusReport.Query.NONE).health().write(out);
+                case ASK_FORMAT ->
+                    node.report(NodeStatusReport.Query.NONE).format().write(out);
                 default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
             }
             out.flush();

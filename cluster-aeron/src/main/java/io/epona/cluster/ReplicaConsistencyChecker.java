@@ -3,8 +3,8 @@ package io.epona.cluster;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,11 @@ final class ReplicaConsistencyChecker {
     }
 
     /** @param head as it was when the reports were asked for */
-    void run(ClusterMembershipRunner membership, LastCommittedJournalBatch head, List<NodeStatusReport> reports, ClusterView view) {
+    void run(
+            ClusterMembershipRunner membership,
+            LastCommittedJournalBatch head,
+            List<NodeStatusReport> reports,
+            ClusterView view) {
         Optional<RaftStatus> status = membership.status();
         try {
             ClusterJoinCoordinator.foreignMembers(context, reports);
@@ -160,7 +164,8 @@ final class ReplicaConsistencyChecker {
         } else if (nowNs - progressNs > stallNs * Math.max(1, Math.min(stalls, STALL_HEARTBEATS))) {
             progressNs = nowNs;
             if (PeerStatusPoller.leader(reports).isPresent() && ++stalls == 2) {
-                throw new NodeResyncRequiredException(NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
+                throw new NodeResyncRequiredException(
+                        NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
             }
             LOGGER.warn(
                     "node makes no progress although a quorum responds, and restarts replication; if this repeats, check"

@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.JournalIntegrityCheck;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
@@ -107,7 +107,8 @@ final class ReplicaCorruptionScanner implements AutoCloseable {
         }
         // What was purged meanwhile reads as missing. The status may not have that purge yet, but the catalog has.
         if (end < limit && end >= new RaftLogStartupRepair(context.settings().directory()).start()) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_LOG_DAMAGED, "Raft log is damaged: position=" + end);
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_LOG_DAMAGED, "Raft log is damaged: position=" + end);
         }
         return true;
     }

@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.JournalIntegrityCheck;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
@@ -107,8 +107,8 @@ final class Resync {
         }
         Optional<NodeStatusReport> source = choose(others.stream()
                 .filter(other -> other.isParticipating() && other.log() != null)
-                .filter(other ->
-                        reason() == NodeResyncReason.JOURNAL_DAMAGED || other.log().isAsRecentAs(ownLog)));
+                .filter(other -> reason() == NodeResyncReason.JOURNAL_DAMAGED
+                        || other.log().isAsRecentAs(ownLog)));
         return source.isPresent() && copy(source.get(), this::acceptIfRecent);
     }
 

@@ -56,7 +56,8 @@ class ClusterJoinCoordinatorTest {
         opened.add(peers);
         AeronErrorLogger errors = new AeronErrorLogger(() -> {}, System::nanoTime);
         return new ClusterJoinCoordinator(
-                new ClusterNodeContext(settings, files, network, peers, errors, new ClusterNodeCounters()), () -> false);
+                new ClusterNodeContext(settings, files, network, peers, errors, new ClusterNodeCounters()),
+                () -> false);
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
@@ -65,7 +66,8 @@ class ClusterJoinCoordinatorTest {
                 members.get(node), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
                     @Override
                     public NodeStatusReport report(NodeStatusReport.Query query) {
-                        return NodeStatusReport.ofEarlierRelease(state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
+                        return NodeStatusReport.ofEarlierRelease(
+                                state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
                     }
 
                     @Override

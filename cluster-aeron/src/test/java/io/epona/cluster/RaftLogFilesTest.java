@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.replica.Place;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.Place;
 import io.epona.cluster.LocalCluster.Spot;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogStartupRepair;
@@ -65,13 +65,17 @@ class RaftLogFilesTest {
     }
 
     private long recover(long journalEnd) throws IOException {
-        return new RaftLogStartupRepair(files).recover(Place.START, journalEnd).extent().end();
+        return new RaftLogStartupRepair(files)
+                .recover(Place.START, journalEnd)
+                .extent()
+                .end();
     }
 
     private void assertDamage(long journalEnd) throws IOException {
         assertEquals(
                 NodeResyncReason.RAFT_STATE_LOST,
-                assertThrows(NodeResyncRequiredException.class, () -> recover(journalEnd)).reason());
+                assertThrows(NodeResyncRequiredException.class, () -> recover(journalEnd))
+                        .reason());
         fresh();
     }
 

@@ -2,8 +2,8 @@ package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.replica.Place;
+import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.store.EffectsSchemaVersions;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.epona.journal;
 
-import io.epona.journal.segment.JournalWriteBuffer;
-import io.epona.journal.segment.JournalTailCache;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
+import io.epona.journal.segment.JournalTailCache;
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.SegmentHeader;
 import java.time.InstantSource;
 import org.agrona.MutableDirectBuffer;
@@ -33,7 +33,8 @@ final class JournalRecordAppender {
     private int claimOffset;
 
     /** Continues a log at its end, which is within its newest segment. */
-    JournalRecordAppender(JournalConfig config, JournalTailCache hotTail, JournalSegmentCatalog catalog, long endPosition) {
+    JournalRecordAppender(
+            JournalConfig config, JournalTailCache hotTail, JournalSegmentCatalog catalog, long endPosition) {
         this.hotTail = hotTail;
         this.catalog = catalog;
         segmentLength = config.segmentLength();
@@ -103,7 +104,10 @@ final class JournalRecordAppender {
 
     /** The largest record body that fits into a segment of the configured size. */
     int maxBodyPerSegment() {
-        return segmentLength - SegmentHeader.LENGTH - JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH;
+        return segmentLength
+                - SegmentHeader.LENGTH
+                - JournalRecordFormat.BATCH_LENGTH
+                - JournalRecordFormat.HEADER_LENGTH;
     }
 
     /** The size of a segment that starts with this record: the configured size, unless the record needs more. */

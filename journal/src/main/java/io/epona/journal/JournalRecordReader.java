@@ -1,12 +1,12 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.SlidingFileWindow;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
-import io.epona.journal.segment.SegmentBlockCache;
 import io.epona.journal.segment.JournalSegmentCatalog;
+import io.epona.journal.segment.SegmentBlockCache;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.segment.SlidingFileWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

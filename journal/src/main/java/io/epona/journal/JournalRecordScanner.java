@@ -2,9 +2,9 @@ package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.disk.DiskFile;
-import io.epona.journal.segment.SlidingFileWindow;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.journal.segment.SlidingFileWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -119,8 +119,8 @@ final class JournalRecordScanner {
                 continue;
             }
             contentEnd = at + Long.BYTES;
-            boolean mayBeBatch =
-                    JournalRecordFormat.bodyLength(view, word) == JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH;
+            boolean mayBeBatch = JournalRecordFormat.bodyLength(view, word)
+                    == JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH;
             if (mayBeBatch && find(at, limit) != 0 && isBatch()) {
                 highestClaim = Math.max(highestClaim, syncedPosition());
                 validEnd = at < validEnd ? validEnd : chainEnd(at, limit);

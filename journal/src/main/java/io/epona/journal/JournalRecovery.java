@@ -3,11 +3,11 @@ package io.epona.journal;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.DiskFullSegmentReserve;
-import io.epona.journal.segment.TruncatedJournalDataBackup;
 import io.epona.journal.segment.SpareSegmentPool;
+import io.epona.journal.segment.TruncatedJournalDataBackup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -139,7 +139,8 @@ final class JournalRecovery {
     }
 
     private RecoveredJournal truncateAndSync(
-            List<SegmentHeader> segments, JournalRecoveryScan scan, List<SpareSegmentPool.Spare> spares) throws IOException {
+            List<SegmentHeader> segments, JournalRecoveryScan scan, List<SpareSegmentPool.Spare> spares)
+            throws IOException {
         // Newest first, so that a crash in between leaves no gap.
         for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
             String name = segments.get(index).fileName();

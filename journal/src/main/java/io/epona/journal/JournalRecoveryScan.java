@@ -35,7 +35,11 @@ final class JournalRecoveryScan {
     }
 
     /** @param onBatch receives the internal batch records, in order with the others */
-    JournalRecoveryScan(StorageDirectory disk, List<SegmentHeader> segments, RecoveredRecordHandler onRecord, RecoveredRecordHandler onBatch) {
+    JournalRecoveryScan(
+            StorageDirectory disk,
+            List<SegmentHeader> segments,
+            RecoveredRecordHandler onRecord,
+            RecoveredRecordHandler onBatch) {
         this.disk = disk;
         this.segments = segments;
         this.onRecord = onRecord;

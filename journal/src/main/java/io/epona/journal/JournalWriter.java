@@ -2,15 +2,15 @@ package io.epona.journal;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.JournalBatchChecksummer;
-import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.JournalGroupBoundaries;
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.FlightRecorderDetector;
-import io.epona.journal.timing.JournalThreading;
-import io.epona.journal.timing.JournalSegmentRollEvent;
 import io.epona.journal.timing.JournalFsyncEvent;
+import io.epona.journal.timing.JournalSegmentRollEvent;
+import io.epona.journal.timing.JournalThreading;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

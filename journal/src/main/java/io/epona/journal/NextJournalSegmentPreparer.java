@@ -2,8 +2,8 @@ package io.epona.journal;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
-import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -159,7 +159,8 @@ public final class ReadOnlyJournalInspector {
     }
 
     private JournalRecoveryScan scan(JournalVisitor visitor) {
-        return new JournalRecoveryScan(disk, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
+        return new JournalRecoveryScan(
+                disk, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
     }
 
     /** @return the position at which to resume after segments were dropped during the read */
@@ -200,7 +201,8 @@ public final class ReadOnlyJournalInspector {
     }
 
     /** @return the position at which to resume reading */
-    private long passDamage(JournalCorruptException e, JournalRecoveryScan scan, JournalVisitor visitor) throws IOException {
+    private long passDamage(JournalCorruptException e, JournalRecoveryScan scan, JournalVisitor visitor)
+            throws IOException {
         int index = indexOf(e.position());
         SegmentHeader segment = segments.get(index);
         long limit = scan.recordLimit(index);

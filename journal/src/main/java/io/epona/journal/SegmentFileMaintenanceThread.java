@@ -3,10 +3,10 @@ package io.epona.journal;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.BackgroundSegmentFsyncs;
+import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.JournalSegmentRecycler;
-import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
@@ -73,7 +73,8 @@ final class SegmentFileMaintenanceThread {
     private record WaitingTask(long position, Runnable task) {}
 
     /** @param log the recovered log, which is synced */
-    SegmentFileMaintenanceThread(StorageDirectory disk, JournalConfig config, RecoveredJournal log, JournalThreading scheduling) {
+    SegmentFileMaintenanceThread(
+            StorageDirectory disk, JournalConfig config, RecoveredJournal log, JournalThreading scheduling) {
         this.disk = disk;
         this.scheduling = scheduling;
         syncedPosition = log.endPosition();
@@ -259,8 +260,9 @@ final class SegmentFileMaintenanceThread {
     }
 
     private void runTask(long waitNs) throws InterruptedException {
-        Runnable task =
-                waitNs == DiskFullSegmentReserve.NOTHING_TO_DO ? tasks.take() : tasks.poll(waitNs, TimeUnit.NANOSECONDS);
+        Runnable task = waitNs == DiskFullSegmentReserve.NOTHING_TO_DO
+                ? tasks.take()
+                : tasks.poll(waitNs, TimeUnit.NANOSECONDS);
         if (task != null) {
             task.run();
         }

@@ -4,14 +4,14 @@ import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
-import io.epona.journal.segment.JournalWriteBuffer;
-import io.epona.journal.segment.JournalTailCache;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
-import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.JournalSegmentCatalog;
-import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.JournalSegmentRecycler;
+import io.epona.journal.segment.JournalTailCache;
+import io.epona.journal.segment.JournalWriteBuffer;
+import io.epona.journal.segment.RecoveredJournal;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.JournalThreading;
 import java.io.Closeable;
@@ -89,7 +89,8 @@ public final class SegmentJournal implements Journal {
      * @throws JournalCorruptException if durable data is damaged
      * @throws JournalOpenException if the directory is unusable or has an unknown format
      */
-    public static SegmentJournal open(JournalConfig config, JournalRecoveryHandler onRecovered, DurabilityListener listener)
+    public static SegmentJournal open(
+            JournalConfig config, JournalRecoveryHandler onRecovered, DurabilityListener listener)
             throws JournalOpenException {
         DirectoryLock lock = JournalDirectoryLocks.acquire(config.directory());
         return open(
@@ -352,7 +353,8 @@ public final class SegmentJournal implements Journal {
             throw new IllegalArgumentException("range is outside the log: position=" + position + " limit=" + limit
                     + " oldestPosition=" + oldestPosition() + " appendPosition=" + appendPosition());
         }
-        return new SegmentJournalCursor(catalog, hotTail, new JournalRecordChecksum(journalId), writer::durablePosition, position, limit);
+        return new SegmentJournalCursor(
+                catalog, hotTail, new JournalRecordChecksum(journalId), writer::durablePosition, position, limit);
     }
 
     @Override

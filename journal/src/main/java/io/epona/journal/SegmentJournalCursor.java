@@ -1,13 +1,13 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.SlidingFileWindow;
-import io.epona.journal.segment.JournalWriteBuffer;
-import io.epona.journal.segment.JournalTailCache;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
+import io.epona.journal.segment.JournalTailCache;
+import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.journal.segment.SlidingFileWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

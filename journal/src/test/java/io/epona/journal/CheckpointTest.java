@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.CheckpointFormat;
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -263,7 +263,10 @@ class CheckpointTest {
         String name = SegmentHeader.fileName(0);
         byte[] content = lost.content(name);
         Arrays.fill(
-                content, (int) test.appended.get(2).position() - JournalRecordFormat.BATCH_LENGTH, content.length, (byte) 0);
+                content,
+                (int) test.appended.get(2).position() - JournalRecordFormat.BATCH_LENGTH,
+                content.length,
+                (byte) 0);
         lost.put(name, content);
 
         JournalCorruptException e = assertThrows(JournalCorruptException.class, () -> recover(lost, true));

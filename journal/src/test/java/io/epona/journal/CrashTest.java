@@ -95,7 +95,8 @@ class CrashTest {
                 recovered.size() >= durable.size(), "lost: durable=" + durable.size() + " found=" + recovered.size());
         if (!recovered.isEmpty()) {
             ExpectedRecord last = recovered.get(recovered.size() - 1);
-            long end = last.position() + JournalRecordFormat.recordLength(last.body().capacity());
+            long end = last.position()
+                    + JournalRecordFormat.recordLength(last.body().capacity());
             assertTrue(groupEnds.contains(end), "part of a group: end=" + end);
         }
     }

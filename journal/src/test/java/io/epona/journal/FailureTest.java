@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,9 @@ class FullDiskTest {
     private TestJournal openWithRoomFor(int segments) throws Exception {
         disk.limitTo((long) segments * SEGMENT_LENGTH + SEGMENT_LENGTH / 2);
         TestJournal test = TestJournal.open(disk);
-        await(() -> test.journal().pipeline().spareCount() == Math.min(DiskFullSegmentReserve.COUNT, segments - 1), "reserve");
+        await(
+                () -> test.journal().pipeline().spareCount() == Math.min(DiskFullSegmentReserve.COUNT, segments - 1),
+                "reserve");
         return test;
     }
 
@@ -42,7 +44,9 @@ class FullDiskTest {
 
             test.journal().dropBefore(2 * SEGMENT_LENGTH);
 
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "spares from what was dropped");
+            await(
+                    () -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT,
+                    "spares from what was dropped");
             appendSegment(test);
             appendSegment(test);
             assertNull(test.heardFailure);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.CheckpointFormat;
-import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.SegmentHeader;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;

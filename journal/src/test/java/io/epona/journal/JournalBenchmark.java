@@ -1,8 +1,8 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.JournalRecordFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;

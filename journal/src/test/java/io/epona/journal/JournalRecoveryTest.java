@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -94,7 +94,8 @@ class JournalRecoveryTest {
     private long paddingAt(long position) {
         for (ExpectedRecord entry : entries) {
             int length = JournalRecordFormat.HEADER_LENGTH + entry.body().capacity();
-            long end = entry.position() + JournalRecordFormat.recordLength(entry.body().capacity());
+            long end = entry.position()
+                    + JournalRecordFormat.recordLength(entry.body().capacity());
             if (position >= entry.position() + length && position < end) {
                 return end - position;
             }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +20,10 @@ class LongRecordTest {
     private static final int SEGMENT_LENGTH = TestJournal.SEGMENT_LENGTH;
 
     /** The largest body that fits in a default-size segment together with the journal's closing batch. */
-    private static final int ROOM =
-            SEGMENT_LENGTH - SegmentHeader.LENGTH - JournalRecordFormat.BATCH_LENGTH - JournalRecordFormat.HEADER_LENGTH;
+    private static final int ROOM = SEGMENT_LENGTH
+            - SegmentHeader.LENGTH
+            - JournalRecordFormat.BATCH_LENGTH
+            - JournalRecordFormat.HEADER_LENGTH;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
@@ -58,7 +60,8 @@ class LongRecordTest {
             expected = journal.all();
         }
         assertEquals(expected, TestJournal.recover(disk));
-        assertTrue(ReadOnlyJournalInspector.open(disk).read(new NoDamageListener()).isClosed());
+        assertTrue(
+                ReadOnlyJournalInspector.open(disk).read(new NoDamageListener()).isClosed());
     }
 
     @Test

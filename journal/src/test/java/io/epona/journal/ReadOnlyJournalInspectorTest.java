@@ -145,7 +145,8 @@ class ReadOnlyJournalInspectorTest implements JournalVisitor {
         write();
         flip(20);
 
-        JournalCorruptException e = assertThrows(JournalCorruptException.class, () -> ReadOnlyJournalInspector.open(disk));
+        JournalCorruptException e =
+                assertThrows(JournalCorruptException.class, () -> ReadOnlyJournalInspector.open(disk));
 
         assertEquals(FIRST, e.file());
     }
@@ -217,7 +218,8 @@ class ReadOnlyJournalInspectorTest implements JournalVisitor {
         }
         int length = disk.content(CheckpointFormat.FILE).length;
 
-        JournalCheckpoint checkpoint = ReadOnlyJournalInspector.open(disk).checkpoint().orElseThrow();
+        JournalCheckpoint checkpoint =
+                ReadOnlyJournalInspector.open(disk).checkpoint().orElseThrow();
 
         assertTrue(checkpoint.isUsable(), checkpoint::toString);
         assertEquals(start, checkpoint.startPosition());

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SpareSegmentPool;
 import java.io.IOException;
 import java.time.Instant;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.JournalSegmentRecycler;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;

@@ -7,7 +7,8 @@ import jakarta.resource.spi.InvalidPropertyException;
 import javax.naming.NamingException;
 
 /** Exposes an activation spec to the inbound package, without adding JavaBean properties that a server would see. */
-record ActivationSpecAdapter(EponaActivationSpec spec, ConnectionParametersSource adapter) implements MdbActivationConfig {
+record ActivationSpecAdapter(EponaActivationSpec spec, ConnectionParametersSource adapter)
+        implements MdbActivationConfig {
     @Override
     public String destination() {
         return spec.getDestination();

@@ -55,7 +55,9 @@ final class ActivationSpecValidator {
     static void checkDeclared(MdbMetadata bean, EponaActivationSpec spec) throws InvalidPropertyException {
         List<String> known = names();
         for (String name : bean.properties()) {
-            if (!known.contains(name) && !IgnoredActivationProperties.isIgnored(name) && !isSetIgnoringCase(spec, name)) {
+            if (!known.contains(name)
+                    && !IgnoredActivationProperties.isIgnored(name)
+                    && !isSetIgnoringCase(spec, name)) {
                 throw new InvalidPropertyException("no such activation property: property=" + name + " nearest="
                         + SpellingSuggestion.closest(name, known.stream()));
             }

@@ -1,9 +1,9 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.ra.config.AdapterPropertyValues;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.ConnectionParametersSource;
-import io.epona.ra.config.AdapterPropertyValues;
 import io.epona.ra.inbound.MdbDestination;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;

@@ -1,8 +1,8 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
-import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.AdapterPropertyValues;
+import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.outbound.EponaManagedConnection;
 import io.epona.ra.outbound.PooledConnectionMetaData;
 import io.epona.ra.outbound.PooledConnectionName;

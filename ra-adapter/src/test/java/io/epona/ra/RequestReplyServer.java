@@ -1,9 +1,9 @@
 package io.epona.ra;
 
-import io.epona.demo.appserver.DemoApplicationServer;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.demo.appserver.DemoApplicationServer;
 import io.epona.perf.provider.BenchmarkPresetRegistry;
+import io.epona.perf.provider.BenchmarkTarget;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.URI;

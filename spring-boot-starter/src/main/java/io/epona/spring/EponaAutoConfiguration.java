@@ -61,7 +61,8 @@ public final class EponaAutoConfiguration {
     @ConditionalOnMissingBean
     SpringBrokerConnectionSettings eponaEndpoint(EponaProperties properties, ObjectProvider<SslBundles> bundles) {
         String url = StringUtils.hasText(properties.url()) ? properties.url().strip() : EponaUri.DEFAULT;
-        SpringBrokerConnectionSettings endpoint = new SpringBrokerConnectionSettings(url, properties.user(), properties.password());
+        SpringBrokerConnectionSettings endpoint =
+                new SpringBrokerConnectionSettings(url, properties.user(), properties.password());
         if (StringUtils.hasText(properties.ssl().bundle())) {
             followBundle(bundles.getObject(), properties.ssl().bundle(), endpoint);
         }
@@ -88,7 +89,8 @@ public final class EponaAutoConfiguration {
     /** Eager, so that a wrong password fails startup once, instead of each listener every few seconds. */
     @Bean
     @Lazy(false)
-    SpringBrokerHealthMonitor eponaConnectionMonitor(SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
+    SpringBrokerHealthMonitor eponaConnectionMonitor(
+            SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
         SpringBrokerHealthMonitor monitor = new SpringBrokerHealthMonitor(endpoint);
         monitor.checkAtStartup(properties.failFast());
         return monitor;

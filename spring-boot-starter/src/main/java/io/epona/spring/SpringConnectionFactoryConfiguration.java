@@ -23,7 +23,8 @@ final class SpringConnectionFactoryConfiguration {
         /** Binds {@code spring.jms.cache} itself, because {@code JmsProperties} moved in Boot 4. */
         @Bean("jmsConnectionFactory")
         @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", matchIfMissing = true)
-        CachingConnectionFactory cachingJmsConnectionFactory(SpringBrokerConnectionSettings endpoint, Environment environment) {
+        CachingConnectionFactory cachingJmsConnectionFactory(
+                SpringBrokerConnectionSettings endpoint, Environment environment) {
             Binder binder = Binder.get(environment);
             CachingConnectionFactory factory = new CachingConnectionFactory(endpoint.factory());
             factory.setCacheConsumers(
@@ -46,7 +47,8 @@ final class SpringConnectionFactoryConfiguration {
     @ConditionalOnBooleanProperty("epona.pool.enabled")
     static final class Pooled {
         @Bean(destroyMethod = "stop")
-        JmsPoolConnectionFactory jmsConnectionFactory(SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
+        JmsPoolConnectionFactory jmsConnectionFactory(
+                SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
             EponaProperties.Pool settings = properties.pool();
             JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
             pool.setConnectionFactory(endpoint.factory());

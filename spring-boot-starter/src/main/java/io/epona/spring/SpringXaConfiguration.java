@@ -17,7 +17,8 @@ final class SpringXaConfiguration {
     @Primary
     @Bean({"jmsConnectionFactory", "xaJmsConnectionFactory"})
     ConnectionFactory jmsConnectionFactory(
-            XAConnectionFactoryWrapper wrapper, SpringBrokerConnectionSettings endpoint, EponaProperties properties) throws Exception {
+            XAConnectionFactoryWrapper wrapper, SpringBrokerConnectionSettings endpoint, EponaProperties properties)
+            throws Exception {
         if (properties.pool().enabled()) {
             throw new SpringConfigurationException(
                     "epona.pool does not apply to XA connections, which the transaction manager pools",

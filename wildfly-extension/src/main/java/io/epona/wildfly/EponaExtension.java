@@ -61,7 +61,8 @@ public final class EponaExtension implements Extension {
                     new AbstractDeploymentChainStep() {
                         @Override
                         protected void execute(DeploymentProcessorTarget target) {
-                            target.addDeploymentProcessor(NAME, Phase.POST_MODULE, PRIORITY, new WildFlyJmsDefinitionProcessor());
+                            target.addDeploymentProcessor(
+                                    NAME, Phase.POST_MODULE, PRIORITY, new WildFlyJmsDefinitionProcessor());
                         }
                     },
                     OperationContext.Stage.RUNTIME);

@@ -1,12 +1,12 @@
 package io.epona.cluster.files;
 
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.journal.JournalDamagedRange;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.JournalVisitor;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalVisitor;
+import io.epona.journal.ReadOnlyJournalInspector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

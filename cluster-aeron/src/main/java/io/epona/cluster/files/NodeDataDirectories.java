@@ -1,12 +1,12 @@
 package io.epona.cluster.files;
 
+import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.ResyncJournalFile;
-import io.epona.broker.replica.NodeResyncReason;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.journal.JournalCorruptException;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.Closeable;
 import java.io.File;
@@ -157,7 +157,8 @@ public final class NodeDataDirectories {
 
     private void checkIdentity() throws IOException {
         if (identity.isCopy()) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RESTORED, "directory is a copy, which may be out of date");
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RESTORED, "directory is a copy, which may be out of date");
         } else if (identity.journalId() == ResyncJournalFile.NO_JOURNAL) {
             return;
         }
@@ -172,7 +173,8 @@ public final class NodeDataDirectories {
             }
         }
         if (found != identity.journalId()) {
-            throw new NodeResyncRequiredException(NodeResyncReason.DIVERGED, "journal was repaired or replaced outside the cluster");
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED, "journal was repaired or replaced outside the cluster");
         }
     }
 
@@ -196,7 +198,8 @@ public final class NodeDataDirectories {
     /** Records the ids of the open journal and of its cluster, as far as they are new. */
     public synchronized void remember(long clusterId) throws IOException {
         if (reason == null
-                && (identity.journalId() == ResyncJournalFile.NO_JOURNAL || identity.clusterId() == 0 && clusterId != 0)) {
+                && (identity.journalId() == ResyncJournalFile.NO_JOURNAL
+                        || identity.clusterId() == 0 && clusterId != 0)) {
             NodeIdentityFile next = new NodeIdentityFile(node, ResyncJournalFile.journalId(journal), clusterId, false);
             next.write(cluster);
             identity = next;
@@ -261,7 +264,8 @@ public final class NodeDataDirectories {
 
     /** Deletes the messages to make room for a copy. Only while a quorum of the others has all of them. */
     public synchronized void discard() throws IOException {
-        requireResync(new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "disk has no room for old files and new"));
+        requireResync(new NodeResyncRequiredException(
+                NodeResyncReason.RAFT_STATE_LOST, "disk has no room for old files and new"));
         delete(RaftLogStartupRepair.archive(cluster));
         delete(journal);
     }

@@ -27,6 +27,7 @@ public record ResyncedNodeFile(String name, long length, Source source) {
     /** A short one that is changed in place: as it is at this moment. */
     public static ResyncedNodeFile copy(String directory, Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        return new ResyncedNodeFile(directory + "/" + file.getFileName(), bytes.length, () -> new ByteArrayInputStream(bytes));
+        return new ResyncedNodeFile(
+                directory + "/" + file.getFileName(), bytes.length, () -> new ByteArrayInputStream(bytes));
     }
 }

@@ -8,8 +8,8 @@ import io.aeron.archive.codecs.RecordingDescriptorEncoder;
 import io.aeron.archive.codecs.RecordingDescriptorHeaderDecoder;
 import io.aeron.archive.codecs.RecordingDescriptorHeaderEncoder;
 import io.aeron.archive.codecs.RecordingState;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -55,7 +55,8 @@ final class AeronArchiveCatalog {
         if (bytes.length < CatalogHeaderDecoder.BLOCK_LENGTH
                 || SemanticVersion.major(catalogHeader().version()) != ArchiveMarkFile.MAJOR_VERSION
                 || catalogHeader().alignment() != ALIGNMENT) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "catalog is damaged: file=" + FILE_NAME);
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_STATE_LOST, "catalog is damaged: file=" + FILE_NAME);
         }
         while (isEntryAt(end)) {
             AeronArchiveRecording recording = read(end);

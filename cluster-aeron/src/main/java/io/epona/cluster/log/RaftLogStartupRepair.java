@@ -4,9 +4,9 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.NodeStateFile;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.client.ClusterException;
-import io.epona.broker.replica.Place;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.Place;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +124,8 @@ public final class RaftLogStartupRepair {
         try (RecordingLog terms = new RecordingLog(agreement(directory).toFile(), false)) {
             return terms.entries().stream().filter(entry -> entry.isValid).toList();
         } catch (RuntimeException e) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + e, e);
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + e, e);
         }
     }
 
@@ -241,7 +242,8 @@ public final class RaftLogStartupRepair {
             }
             terms.force(1);
         } catch (ClusterException e) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + e, e);
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + e, e);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.epona.cluster.log;
 
 import io.aeron.cluster.NodeStateFile;
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.File;
 import java.io.IOException;
@@ -30,7 +30,8 @@ public final class RaftVoteFile {
         try (NodeStateFile file = new NodeStateFile(agreement, false, 0)) {
             return file.candidateTerm().candidateTermId();
         } catch (IOException | RuntimeException e) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "vote file is damaged: cause=" + e, e);
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_STATE_LOST, "vote file is damaged: cause=" + e, e);
         }
     }
 

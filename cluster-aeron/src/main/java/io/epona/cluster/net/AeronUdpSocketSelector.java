@@ -58,7 +58,8 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
      * @param protection null for none
      * @param memberAt the number of the member with a {@code HOST:PORT}, or {@link ClusterDatagramCipher#ANY_RECEIVER}
      */
-    public AeronUdpSocketSelector(ClusterUdpSourcePorts sourcePorts, ClusterDatagramCipher protection, ToIntFunction<String> memberAt)
+    public AeronUdpSocketSelector(
+            ClusterUdpSourcePorts sourcePorts, ClusterDatagramCipher protection, ToIntFunction<String> memberAt)
             throws IOException {
         this.sourcePorts = sourcePorts;
         this.protection = protection;

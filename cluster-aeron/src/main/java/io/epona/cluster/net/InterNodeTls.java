@@ -68,8 +68,8 @@ public final class InterNodeTls {
         secure.setEnabledProtocols(VERSIONS);
         secure.setNeedClientAuth(true);
         secure.startHandshake();
-        List<String> names =
-                CertificateSubjectNames.hosts((X509Certificate) secure.getSession().getPeerCertificates()[0]);
+        List<String> names = CertificateSubjectNames.hosts(
+                (X509Certificate) secure.getSession().getPeerCertificates()[0]);
         for (String host : memberHosts) {
             for (String name : names) {
                 if (matches(name, bare(host))) {

@@ -2,8 +2,8 @@ package io.epona.broker;
 
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
+import io.epona.broker.replica.Place;
 import io.epona.broker.users.Users;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -45,7 +45,8 @@ public final class BrokerNode implements AutoCloseable {
      * @param onServing receives the broker each time this node starts serving as leader
      */
     public static BrokerNode start(BrokerBuilder settings, Agreement agreement, Consumer<EponaBroker> onServing) {
-        BrokerNode node = new BrokerNode(settings, new LeaderFollowerStateMachine(agreement, settings.scrubRate()), onServing);
+        BrokerNode node =
+                new BrokerNode(settings, new LeaderFollowerStateMachine(agreement, settings.scrubRate()), onServing);
         node.thread.start();
         return node;
     }

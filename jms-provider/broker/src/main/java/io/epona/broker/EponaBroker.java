@@ -153,7 +153,9 @@ public final class EponaBroker implements AutoCloseable {
                 settings.destinations(),
                 users(),
                 settings.transactions(),
-                settings.replica() == null ? BrokerCoreSettings.MAX_HEARTBEAT_MS : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
+                settings.replica() == null
+                        ? BrokerCoreSettings.MAX_HEARTBEAT_MS
+                        : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
                 budgets.heap());
     }
 

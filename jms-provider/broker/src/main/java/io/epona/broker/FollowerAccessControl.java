@@ -38,7 +38,10 @@ final class FollowerAccessControl implements AutoCloseable {
                 file.get(), settings.rights().orElse(null), settings.anonymous().orElse(false));
         read(files);
         thread.scheduleWithFixedDelay(
-                () -> poll(files), UsersAndPermissionsReloader.POLL_MS, UsersAndPermissionsReloader.POLL_MS, TimeUnit.MILLISECONDS);
+                () -> poll(files),
+                UsersAndPermissionsReloader.POLL_MS,
+                UsersAndPermissionsReloader.POLL_MS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** Empty if the files have never been valid. */

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.JournalDamagedRange;
-import io.epona.journal.ReadOnlyJournalInspector;
-import io.epona.journal.JournalVisitor;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalVisitor;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;

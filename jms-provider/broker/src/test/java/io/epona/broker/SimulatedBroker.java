@@ -1,8 +1,8 @@
 package io.epona.broker;
 
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;

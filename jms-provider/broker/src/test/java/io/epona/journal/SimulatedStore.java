@@ -20,7 +20,8 @@ public final class SimulatedStore {
     }
 
     /** Recovers from the disk. A previously open journal is abandoned, as by {@code kill -9}. */
-    public SegmentJournal open(JournalRecoveryHandler handler, DurabilityListener listener) throws JournalOpenException {
+    public SegmentJournal open(JournalRecoveryHandler handler, DurabilityListener listener)
+            throws JournalOpenException {
         disk.beforeEachChange(count -> beforeChange.run());
         journal = SegmentJournal.open(config, disk, () -> {}, handler, listener, scheduling);
         return journal;

@@ -74,7 +74,8 @@ final class DestinationValidator {
     static ConsumerDestinationSpec subscription(
             EponaDestination topic, String name, String selector, SubscriptionOptions terms) throws JMSException {
         if (topic.isQueue()) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, "subscription needs a topic: destination=" + topic);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INVALID_DESTINATION, "subscription needs a topic: destination=" + topic);
         }
         return new ConsumerDestinationSpec(
                         DestinationKind.TOPIC,

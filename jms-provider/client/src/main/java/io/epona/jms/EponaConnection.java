@@ -1,8 +1,8 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ExceptionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
@@ -50,7 +50,8 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     private final ConnectionConsumerSet connectionConsumers = new ConnectionConsumerSet(this, failures::add);
     private final ConnectionSessionSet sessions = new ConnectionSessionSet(lock, connectionConsumers);
 
-    private EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
+    private EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
+            throws JMSException {
         this.runtime = runtime;
         this.uri = target.uri();
         this.domain = domain;
@@ -193,13 +194,15 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
         return open(
-                isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode), MessagingDomain.QUEUES);
+                isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode),
+                MessagingDomain.QUEUES);
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
         return open(
-                isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode), MessagingDomain.TOPICS);
+                isTransacted ? Session.SESSION_TRANSACTED : SessionModeValidator.untransacted(mode),
+                MessagingDomain.TOPICS);
     }
 
     EponaSession open(int mode, MessagingDomain sessionDomain) throws JMSException {

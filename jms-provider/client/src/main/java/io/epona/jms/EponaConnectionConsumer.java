@@ -5,8 +5,8 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.ServerSessionLoader;
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.ConnectionConsumer;
 import jakarta.jms.JMSException;
@@ -116,7 +116,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         try {
             ServerSession server = pool.getServerSession();
             if (server == null) {
-                throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "pool has no server session: pool=" + pool.getClass());
+                throw JmsExceptionFactory.of(
+                        ErrorCode.ILLEGAL_STATE, "pool has no server session: pool=" + pool.getClass());
             }
             target = core(server.getSession());
             isLoaded = load(target, server);

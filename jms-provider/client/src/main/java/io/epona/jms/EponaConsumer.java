@@ -2,14 +2,14 @@ package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.listener.ConsumerWithListener;
+import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
-import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.ClientSessionReceiver;
+import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -56,7 +56,10 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private record Received(EponaMessage message, InboundDelivery delivery) {}
 
     EponaConsumer(
-            JmsSessionState session, EponaDestination destination, ConsumerDestinationSpec source, ClientConsumer consumer) {
+            JmsSessionState session,
+            EponaDestination destination,
+            ConsumerDestinationSpec source,
+            ClientConsumer consumer) {
         this.session = session;
         this.destination = destination;
         this.source = source;
@@ -174,7 +177,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
 
     private <T> T receiveBodyWithin(long timeoutNs, Class<T> type) throws JMSException {
         if (type == null) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "type of the body is null: destination=" + destination);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INVALID_MESSAGE, "type of the body is null: destination=" + destination);
         } else if (!session.isAutomatic()) {
             EponaMessage message = receiveWithin(timeoutNs);
             return message == null ? null : body(message, type);
@@ -258,7 +262,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while receiving: destination=" + destination, e);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INTERRUPTED, "interrupted while receiving: destination=" + destination, e);
         } finally {
             endWait();
         }
@@ -298,7 +303,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         checkOpen();
         session.loaded().checkNoSessionListener("MessageConsumer.receive");
         if (listener != null) {
-            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "consumer has a message listener: destination=" + destination);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "consumer has a message listener: destination=" + destination);
         }
         if (receiving.isStarted()) {
             session.checkNotReservedForListeners("MessageConsumer.receive");

@@ -70,6 +70,7 @@ public final class EponaJms {
                 return own.core().protocolSession().administration().isStored(messageId);
             }
         }
-        throw JmsExceptionFactory.of(ErrorCode.NOT_SUPPORTED, "connection is another provider's: connection=" + connection);
+        throw JmsExceptionFactory.of(
+                ErrorCode.NOT_SUPPORTED, "connection is another provider's: connection=" + connection);
     }
 }

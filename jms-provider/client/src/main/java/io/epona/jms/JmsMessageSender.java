@@ -54,7 +54,8 @@ final class JmsMessageSender {
             CompletionListener listener)
             throws JMSException {
         if (message == null) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
         }
         DestinationValidator.requireSendable(destination);
         long sequence;

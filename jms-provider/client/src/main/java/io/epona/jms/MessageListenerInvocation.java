@@ -1,7 +1,7 @@
 package io.epona.jms;
 
-import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.listener.ConsumerWithListener;
+import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.InboundDelivery;
 import jakarta.jms.MessageListener;

@@ -20,7 +20,8 @@ final class SelectorValidator {
             return "";
         }
         if (!Utf8.isWellFormed(selector)) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INVALID_SELECTOR, "selector has an unpaired surrogate: selector=" + selector);
         }
         int length = Utf8.encode(selector).length;
         if (length > Protocol.MAX_SELECTOR_LENGTH) {

@@ -3,8 +3,8 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.ClientSessionReceiver;
+import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -60,7 +60,8 @@ final class ServerSessionRunner {
     void checkNoSessionListener(String method) throws JMSException {
         assert monitor.isHeld();
         if (listener != null) {
-            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "session has a message listener of its own: method=" + method);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "session has a message listener of its own: method=" + method);
         }
     }
 

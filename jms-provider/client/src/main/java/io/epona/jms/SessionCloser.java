@@ -1,8 +1,8 @@
 package io.epona.jms;
 
 import io.epona.jms.listener.CompletionListenerDispatcher;
-import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.listener.ConsumerWithListener;
+import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.listener.MessageListenerDispatcher;
 import io.epona.jms.session.CloseDeadline;
 import jakarta.jms.JMSException;

@@ -26,7 +26,8 @@ final class DemoAutoAcknowledgeConsumer implements DemoWorkerThread.Job {
     public void run(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.factory().createConnection();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-                MessageConsumer consumer = session.createConsumer(DemoWorkerContext.destination(session, destination))) {
+                MessageConsumer consumer =
+                        session.createConsumer(DemoWorkerContext.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(POLL_MS);

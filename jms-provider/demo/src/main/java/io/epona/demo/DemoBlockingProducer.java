@@ -29,7 +29,8 @@ final class DemoBlockingProducer implements DemoWorkerThread.Job {
         }
     }
 
-    private void send(Session session, MessageProducer producer, DemoSentMessages stream, long dueNs) throws JMSException {
+    private void send(Session session, MessageProducer producer, DemoSentMessages stream, long dueNs)
+            throws JMSException {
         int sequence = stream.next();
         // If this throws, the outcome stays unknown.
         producer.send(

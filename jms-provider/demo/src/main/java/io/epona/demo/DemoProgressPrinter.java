@@ -53,7 +53,11 @@ final class DemoProgressPrinter {
         sendingSeconds = (System.nanoTime() - startNs) / 1e9;
     }
 
-    void end(DemoVerificationResult findings, DemoSendLatencies latencies, DemoOutageTimer outage, List<String> failures) {
+    void end(
+            DemoVerificationResult findings,
+            DemoSendLatencies latencies,
+            DemoOutageTimer outage,
+            List<String> failures) {
         print("");
         print("Ledger");
         count("sent", findings.sent(), "");

@@ -25,7 +25,8 @@ final class DemoTransactedConsumer implements DemoWorkerThread.Job {
     public void run(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.factory().createConnection();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
-                MessageConsumer consumer = session.createConsumer(DemoWorkerContext.destination(session, destination))) {
+                MessageConsumer consumer =
+                        session.createConsumer(DemoWorkerContext.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS);

@@ -40,8 +40,8 @@ public final class FailoverDemo implements Closeable {
         report = new DemoProgressPrinter(out, ledger);
         victim = settings.isCluster()
                 ? new DemoBrokerCluster(settings.mainClass(), directory, List.of(), List.of())
-                : new DemoSingleBroker(
-                        new DemoBrokerProcess.Launch(settings.mainClass(), directory, FreePortFinder.find(), List.of()));
+                : new DemoSingleBroker(new DemoBrokerProcess.Launch(
+                        settings.mainClass(), directory, FreePortFinder.find(), List.of()));
     }
 
     /**
@@ -102,13 +102,17 @@ public final class FailoverDemo implements Closeable {
             String queue = QUEUES.get(i);
             String name = "consumer-" + (i + 1);
             crew.startConsumer(
-                    name, i % 2 == 0 ? new DemoAutoAcknowledgeConsumer(load, queue) : new DemoTransactedConsumer(load, queue));
+                    name,
+                    i % 2 == 0
+                            ? new DemoAutoAcknowledgeConsumer(load, queue)
+                            : new DemoTransactedConsumer(load, queue));
         }
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);
             List<DemoSentMessages> streams = load.streams(name, QUEUES);
             crew.startProducer(
-                    name, i % 2 == 0 ? new DemoBlockingProducer(load, streams) : new DemoTransactedProducer(load, streams));
+                    name,
+                    i % 2 == 0 ? new DemoBlockingProducer(load, streams) : new DemoTransactedProducer(load, streams));
         }
         return crew;
     }

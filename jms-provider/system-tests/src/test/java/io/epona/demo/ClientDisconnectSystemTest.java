@@ -73,7 +73,8 @@ class ClientDisconnectSystemTest {
         DemoWorkerContext sending = newLoad();
         crew.startProducer("batches", new DemoTransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
         DemoWorkerContext blocking = newLoad();
-        crew.startProducer("blocking", new DemoBlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
+        crew.startProducer(
+                "blocking", new DemoBlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
         crew.awaitBegun();
 
         for (int i = 0; i < CUTS && !crew.hasFailed(); i++) {

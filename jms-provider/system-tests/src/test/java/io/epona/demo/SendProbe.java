@@ -33,7 +33,8 @@ final class SendProbe {
 
     /** Latencies of sequential blocking sends, in nanoseconds, while a consumer drains the queue. */
     Histogram blockingBesideConsumer() throws JMSException, InterruptedException {
-        DemoWorkerThread consumer = DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
+        DemoWorkerThread consumer =
+                DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
         try {
             return blocking();
         } finally {
@@ -63,7 +64,8 @@ final class SendProbe {
     /** Messages per second received while one producer keeps a window of unconfirmed sends. */
     double windowed() throws JMSException, InterruptedException {
         LongAdder received = new LongAdder();
-        DemoWorkerThread consumer = DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, received));
+        DemoWorkerThread consumer =
+                DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, received));
         long countedFrom = 0;
         long measureNs = System.nanoTime() + durationNs;
         long countedNs = 0;

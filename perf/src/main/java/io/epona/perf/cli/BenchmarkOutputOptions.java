@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.BenchmarkMachineDescription;
 import io.epona.perf.machine.BenchmarkClock;
+import io.epona.perf.machine.BenchmarkMachineDescription;
 import io.epona.perf.report.BenchmarkNumberFormat;
 import io.epona.perf.result.BenchmarkJsonCodec;
 import java.io.IOException;

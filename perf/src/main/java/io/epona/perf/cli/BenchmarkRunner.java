@@ -1,18 +1,18 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.load.BenchmarkDisconnectInjector;
-import io.epona.perf.load.BenchmarkRawMeasurements;
-import io.epona.perf.load.BenchmarkProgressListener;
 import io.epona.perf.load.BenchmarkLoadRun;
-import io.epona.perf.machine.HardwareLimitsBenchmark;
-import io.epona.perf.machine.BenchmarkMachineDescription;
-import io.epona.perf.machine.ProcessResourceUsage;
+import io.epona.perf.load.BenchmarkProgressListener;
+import io.epona.perf.load.BenchmarkRawMeasurements;
 import io.epona.perf.machine.BenchmarkClock;
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.ProcessResourceUsage;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BenchmarkConnectionSupplier;
 import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.BenchmarkProxiedConnections;
+import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
 import io.epona.perf.workload.BenchmarkWorkload;
@@ -82,10 +82,12 @@ final class BenchmarkRunner {
                 usage.toMap());
     }
 
-    private BenchmarkRawMeasurements runWithCuts(BenchmarkWorkload workload, int number, BenchmarkProgressListener watcher)
+    private BenchmarkRawMeasurements runWithCuts(
+            BenchmarkWorkload workload, int number, BenchmarkProgressListener watcher)
             throws BenchmarkProviderException, IOException, JMSException, InterruptedException {
         try (BenchmarkProxiedConnections detours = target.proxiedConnections()) {
-            BenchmarkDisconnectInjector cutter = new BenchmarkDisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
+            BenchmarkDisconnectInjector cutter =
+                    new BenchmarkDisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
             return new BenchmarkLoadRun(connector, detours, workload, number, tick -> {
                         watcher.onTick(tick);
                         cutter.onTick(tick);

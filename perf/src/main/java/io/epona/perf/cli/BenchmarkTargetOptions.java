@@ -1,10 +1,10 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BenchmarkConnectionFactorySpec;
+import io.epona.perf.provider.BenchmarkPresetRegistry;
 import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.BenchmarkProviderPreset;
-import io.epona.perf.provider.BenchmarkPresetRegistry;
+import io.epona.perf.provider.BenchmarkTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,8 @@ final class BenchmarkTargetOptions {
     }
 
     /** @param needed broker settings that the command requires; the harness must then start the broker itself */
-    BenchmarkTarget open(Map<String, String> needed) throws PerfCommandException, BenchmarkProviderException, IOException {
+    BenchmarkTarget open(Map<String, String> needed)
+            throws PerfCommandException, BenchmarkProviderException, IOException {
         if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
             throw new PerfCommandException(
                     PerfExitCode.USAGE,
@@ -93,7 +94,8 @@ final class BenchmarkTargetOptions {
         Map<String, String> all = new LinkedHashMap<>(spec.properties());
         all.putAll(properties);
         return BenchmarkTarget.connect(
-                preset, new BenchmarkConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
+                preset,
+                new BenchmarkConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
     }
 
     BenchmarkProviderPreset preset() throws BenchmarkProviderException {

@@ -1,13 +1,13 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.BenchmarkConsumerSettings;
 import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
-import io.epona.perf.workload.BenchmarkProducerSettings;
-import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
 import io.epona.perf.workload.BenchmarkDurationSettings;
 import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.MessageSizeDistribution;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -176,7 +176,8 @@ final class BenchmarkWorkloadOptions {
         try {
             return new BenchmarkWorkload(
                     new BenchmarkProducerSettings(producers, ratePerS, window, transaction, !isNonPersistent, limit),
-                    new BenchmarkConsumerSettings(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
+                    new BenchmarkConsumerSettings(
+                            consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
                     new BenchmarkDestinationSettings(isTopic, places),
                     new BenchmarkMessageSettings(MessageSizeDistribution.parse(size), priorities, groups, customers),
                     new BenchmarkDurationSettings(ms(warmupS), ms(durationS), messages, isBacklog, ms(drainS)),

@@ -41,7 +41,9 @@ final class CompareBenchmarkResultsCommand implements Callable<Integer> {
         for (Path file : files) {
             results.add(BenchmarkResult.read(file));
         }
-        spec.commandLine().getOut().print(BenchmarkResultComparison.table(results).text());
+        spec.commandLine()
+                .getOut()
+                .print(BenchmarkResultComparison.table(results).text());
         Files.writeString(html, BenchmarkHtmlReport.page(results));
         spec.commandLine().getOut().println("page: " + html);
         spec.commandLine().getOut().flush();

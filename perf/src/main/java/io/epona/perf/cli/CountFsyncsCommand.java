@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.BenchmarkRawMeasurements;
 import io.epona.perf.load.BenchmarkLoadRun;
+import io.epona.perf.load.BenchmarkRawMeasurements;
 import io.epona.perf.machine.FsyncSyscallCounter;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
 import io.epona.perf.provider.BenchmarkTarget;
@@ -44,14 +44,15 @@ final class CountFsyncsCommand implements Callable<Integer> {
             BenchmarkRawMeasurements outcome;
             Map<String, Long> calls;
             try (FsyncSyscallCounter trace = FsyncSyscallCounter.start(broker.pid(), target.data())) {
-                outcome =
-                        new BenchmarkLoadRun(opened.connector(workload.isXa()), workload.toWorkload(), number, tick -> {}).run();
+                outcome = new BenchmarkLoadRun(
+                                opened.connector(workload.isXa()), workload.toWorkload(), number, tick -> {})
+                        .run();
                 calls = trace.stop();
             }
             long sent = outcome.verification().sent();
             BenchmarkTextTable table = new BenchmarkTextTable("system call", "calls", "for a message");
-            calls.forEach((name, count) -> table.add(
-                    List.of(name, count.toString(), BenchmarkNumberFormat.significant((double) count / Math.max(1, sent)))));
+            calls.forEach((name, count) -> table.add(List.of(
+                    name, count.toString(), BenchmarkNumberFormat.significant((double) count / Math.max(1, sent)))));
             spec.commandLine().getOut().println(opened.name() + ": " + sent + " messages");
             spec.commandLine().getOut().print(table.text());
             spec.commandLine().getOut().println(outcome.verification().text());

@@ -64,7 +64,9 @@ final class FindMaxRateCommand implements Callable<Integer> {
             while (!search.isDone()) {
                 double rate = search.next();
                 BenchmarkResult result = measurement.run(
-                        workload.toWorkload(rate), opened.name() + " at " + BenchmarkNumberFormat.rate(rate) + "/s", List.of());
+                        workload.toWorkload(rate),
+                        opened.name() + " at " + BenchmarkNumberFormat.rate(rate) + "/s",
+                        List.of());
                 boolean isGood = isWithinBound(result);
                 search.report(isGood);
                 best = isGood ? result : best;
@@ -74,7 +76,8 @@ final class FindMaxRateCommand implements Callable<Integer> {
             }
         }
         out.print(table.text());
-        out.println("highest rate with p99 <= " + boundMs + " ms: " + BenchmarkNumberFormat.rate(search.highest()) + "/s");
+        out.println(
+                "highest rate with p99 <= " + boundMs + " ms: " + BenchmarkNumberFormat.rate(search.highest()) + "/s");
         out.flush();
         if (json != null && best != null) {
             best.writeTo(json);

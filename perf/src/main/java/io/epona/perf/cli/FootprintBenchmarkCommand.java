@@ -3,9 +3,9 @@ package io.epona.perf.cli;
 import io.epona.perf.machine.LiveHeapProbe;
 import io.epona.perf.machine.ProcessResourceUsage;
 import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BenchmarkConnectionSupplier;
 import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.provider.BenchmarkTarget;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -105,7 +105,8 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
         return PerfExitCode.DONE;
     }
 
-    private double heapPerQueue(BenchmarkTarget opened, long pid) throws JMSException, BenchmarkProviderException, IOException {
+    private double heapPerQueue(BenchmarkTarget opened, long pid)
+            throws JMSException, BenchmarkProviderException, IOException {
         BenchmarkConnectionSupplier connector = opened.connector(false);
         // Exclude one-time costs, such as class loading and pools, from the measurement.
         use(connector, "perf_first", 1);
@@ -115,7 +116,8 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
     }
 
     /** Includes the heap for the group's one message, whose content is in the journal. */
-    private double heapPerGroup(BenchmarkTarget opened, long pid) throws JMSException, BenchmarkProviderException, IOException {
+    private double heapPerGroup(BenchmarkTarget opened, long pid)
+            throws JMSException, BenchmarkProviderException, IOException {
         BenchmarkConnectionSupplier connector = opened.connector(false);
         use(connector, "perf_first", 1);
         long before = LiveHeapProbe.liveBytes(pid);

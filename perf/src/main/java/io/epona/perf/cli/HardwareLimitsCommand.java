@@ -1,11 +1,11 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.HardwareLimitsBenchmark;
 import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.machine.HardwareLimitsBenchmark;
 import io.epona.perf.report.BenchmarkNumberFormat;
 import io.epona.perf.report.BenchmarkTextTable;
-import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.BenchmarkJsonCodec;
+import io.epona.perf.result.LatencySummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,9 @@ final class HardwareLimitsCommand implements Callable<Integer> {
         double bytesPerS = limits.sequentialBytesPerS();
         found.put("sequentialBytesPerS", bytesPerS);
         spec.commandLine().getOut().print(table.text());
-        spec.commandLine().getOut().println("sequential write: " + BenchmarkNumberFormat.rate(bytesPerS / MEGA) + " MB/s");
+        spec.commandLine()
+                .getOut()
+                .println("sequential write: " + BenchmarkNumberFormat.rate(bytesPerS / MEGA) + " MB/s");
         spec.commandLine().getOut().flush();
         if (json != null) {
             Map<String, Object> map = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.provider.BenchmarkProviderPreset;
 import io.epona.perf.provider.BenchmarkPresetRegistry;
+import io.epona.perf.provider.BenchmarkProviderPreset;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

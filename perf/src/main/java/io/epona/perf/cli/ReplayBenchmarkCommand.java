@@ -1,18 +1,18 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.load.BenchmarkDestinationPreloader;
-import io.epona.perf.load.BenchmarkReplayLoad;
-import io.epona.perf.load.BenchmarkRawMeasurements;
 import io.epona.perf.load.BenchmarkLoadRun;
-import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.load.BenchmarkRawMeasurements;
+import io.epona.perf.load.BenchmarkReplayLoad;
 import io.epona.perf.provider.BenchmarkConnectionSupplier;
-import io.epona.perf.workload.MessageSizeDistribution;
+import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.workload.BenchmarkConsumerSettings;
-import io.epona.perf.workload.BenchmarkProducerSettings;
-import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
 import io.epona.perf.workload.BenchmarkDurationSettings;
 import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.MessageSizeDistribution;
 import jakarta.jms.BytesMessage;
 import java.util.LinkedHashMap;
 import java.util.List;

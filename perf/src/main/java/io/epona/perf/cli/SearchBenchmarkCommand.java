@@ -1,9 +1,9 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.load.BenchmarkDestinationPreloader;
+import io.epona.perf.provider.BenchmarkConnectionSupplier;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.FreePortRangeFinder;
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
 import io.epona.perf.workload.BenchmarkMessageSettings;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;

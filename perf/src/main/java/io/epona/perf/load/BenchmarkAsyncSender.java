@@ -18,7 +18,11 @@ final class BenchmarkAsyncSender implements BenchmarkSendStrategy {
     private final Semaphore permits;
     private final AtomicReference<Exception> failure = new AtomicReference<>();
 
-    BenchmarkAsyncSender(BenchmarkMessageEmitter emitter, BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies, int window) {
+    BenchmarkAsyncSender(
+            BenchmarkMessageEmitter emitter,
+            BenchmarkSendLedger ledger,
+            BenchmarkLatencyRecorder latencies,
+            int window) {
         this.emitter = emitter;
         this.ledger = ledger;
         this.latencies = latencies;

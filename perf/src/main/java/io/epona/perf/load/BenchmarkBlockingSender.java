@@ -11,7 +11,8 @@ final class BenchmarkBlockingSender implements BenchmarkSendStrategy {
     private final BenchmarkSendLedger ledger;
     private final BenchmarkLatencyRecorder latencies;
 
-    BenchmarkBlockingSender(BenchmarkMessageEmitter emitter, BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies) {
+    BenchmarkBlockingSender(
+            BenchmarkMessageEmitter emitter, BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies) {
         this.emitter = emitter;
         this.ledger = ledger;
         this.latencies = latencies;

@@ -2,9 +2,9 @@ package io.epona.perf.load;
 
 import io.epona.perf.load.BenchmarkConsumer.ConsumerAssignment;
 import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.workload.BenchmarkDestinationSettings;
 import io.epona.perf.workload.BenchmarkMessagePlan;
 import io.epona.perf.workload.BenchmarkWorkload;
-import io.epona.perf.workload.BenchmarkDestinationSettings;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -37,7 +37,9 @@ final class BenchmarkClients implements AutoCloseable {
         this.faults = faults;
         BenchmarkWorkload workload = scope.workload();
         int count = workload.sending().producers();
-        ledgers = IntStream.range(0, count).mapToObj(i -> new BenchmarkSendLedger()).toList();
+        ledgers = IntStream.range(0, count)
+                .mapToObj(i -> new BenchmarkSendLedger())
+                .toList();
         receipts = IntStream.range(0, workload.consuming().consumers())
                 .mapToObj(i -> new BenchmarkReceiveLedger(new BenchmarkMessagePlan(workload), part(i), count))
                 .toList();
@@ -59,7 +61,8 @@ final class BenchmarkClients implements AutoCloseable {
         for (int number = 0; number < receipts.size(); number++) {
             String selector = workload.partitions() > 1 ? BenchmarkMessageEmitter.PART + " = " + part(number) : null;
             ConsumerAssignment seat = new ConsumerAssignment(places(number, workload), selector);
-            BenchmarkDeliveryRecorder intake = new BenchmarkDeliveryRecorder(scope.run(), receipts.get(number), latencies);
+            BenchmarkDeliveryRecorder intake =
+                    new BenchmarkDeliveryRecorder(scope.run(), receipts.get(number), latencies);
             consumers.add(BenchmarkConsumer.open(connect(consumerConnector), scope, seat, intake, faults));
         }
         for (BenchmarkConsumer consumer : consumers.subList(first, consumers.size())) {

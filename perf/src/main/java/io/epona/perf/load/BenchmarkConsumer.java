@@ -60,7 +60,8 @@ final class BenchmarkConsumer implements AutoCloseable {
             throws JMSException {
         BenchmarkConsumerSettings consuming = scope.workload().consuming();
         Session session = scope.session(connection, mode(consuming.acknowledge()));
-        BenchmarkConsumer consumer = new BenchmarkConsumer(connection, BenchmarkTransaction.of(session), consuming, recorder, faults);
+        BenchmarkConsumer consumer =
+                new BenchmarkConsumer(connection, BenchmarkTransaction.of(session), consuming, recorder, faults);
         for (int destinationIndex : assignment.places()) {
             MessageConsumer messages =
                     session.createConsumer(scope.destination(session, destinationIndex), assignment.selector());

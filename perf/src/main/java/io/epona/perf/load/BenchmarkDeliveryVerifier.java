@@ -19,7 +19,8 @@ final class BenchmarkDeliveryVerifier {
     private long lost;
     private long doubled;
 
-    BenchmarkDeliveryVerifier(BenchmarkWorkload workload, List<BenchmarkSendLedger> sent, List<BenchmarkReceiveLedger> received) {
+    BenchmarkDeliveryVerifier(
+            BenchmarkWorkload workload, List<BenchmarkSendLedger> sent, List<BenchmarkReceiveLedger> received) {
         this.workload = workload;
         this.sent = sent;
         this.received = received;
@@ -39,7 +40,10 @@ final class BenchmarkDeliveryVerifier {
                 sent.stream().mapToLong(BenchmarkSendLedger::inDoubtCount).sum(),
                 received.stream().mapToLong(BenchmarkReceiveLedger::received).sum(),
                 lost,
-                doubled + received.stream().mapToLong(BenchmarkReceiveLedger::doubled).sum(),
+                doubled
+                        + received.stream()
+                                .mapToLong(BenchmarkReceiveLedger::doubled)
+                                .sum(),
                 received.stream().mapToLong(BenchmarkReceiveLedger::reordered).sum(),
                 received.stream().mapToLong(BenchmarkReceiveLedger::misrouted).sum(),
                 received.stream().mapToLong(BenchmarkReceiveLedger::damaged).sum(),

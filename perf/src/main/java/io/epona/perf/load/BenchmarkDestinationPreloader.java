@@ -38,7 +38,11 @@ public final class BenchmarkDestinationPreloader {
      * @return the ids of that many evenly spaced messages
      */
     public static List<String> fill(
-            BenchmarkConnectionSupplier connector, DestinationSupplier place, MessageSupplier recipe, long count, int samples)
+            BenchmarkConnectionSupplier connector,
+            DestinationSupplier place,
+            MessageSupplier recipe,
+            long count,
+            int samples)
             throws JMSException {
         List<String> ids = new ArrayList<>();
         Connection connection = connector.connect();

@@ -20,7 +20,11 @@ final class BenchmarkInFlightLimiter {
     private final List<BenchmarkReceiveLedger> received;
 
     /** @param limit maximum messages in flight; 0: no limit */
-    BenchmarkInFlightLimiter(long limit, double deliveriesPerMessage, List<BenchmarkSendLedger> sent, List<BenchmarkReceiveLedger> received) {
+    BenchmarkInFlightLimiter(
+            long limit,
+            double deliveriesPerMessage,
+            List<BenchmarkSendLedger> sent,
+            List<BenchmarkReceiveLedger> received) {
         this.limit = limit;
         this.deliveriesPerMessage = deliveriesPerMessage;
         this.sent = sent;
@@ -46,8 +50,10 @@ final class BenchmarkInFlightLimiter {
      * they cannot be received, so a producer that waited for them would deadlock.
      */
     long inFlight() {
-        long deliveries = received.stream().mapToLong(BenchmarkReceiveLedger::received).sum();
-        long messages = sent.stream().mapToLong(BenchmarkSendLedger::confirmedCount).sum();
+        long deliveries =
+                received.stream().mapToLong(BenchmarkReceiveLedger::received).sum();
+        long messages =
+                sent.stream().mapToLong(BenchmarkSendLedger::confirmedCount).sum();
         // A message can be received before its send is confirmed.
         return Math.max(0, messages - (long) (deliveries / deliveriesPerMessage));
     }

@@ -4,9 +4,9 @@ import io.epona.perf.load.BenchmarkProgressListener.Stage;
 import io.epona.perf.load.BenchmarkThroughputMeter.Reading;
 import io.epona.perf.provider.BenchmarkConnectionSupplier;
 import io.epona.perf.result.BenchmarkThroughput;
+import io.epona.perf.workload.BenchmarkDurationSettings;
 import io.epona.perf.workload.BenchmarkProducerSettings;
 import io.epona.perf.workload.BenchmarkWorkload;
-import io.epona.perf.workload.BenchmarkDurationSettings;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,11 @@ public final class BenchmarkLoadRun {
      * @param number distinguishes this run's messages and destinations from those of other runs
      * @param watcher receives progress once per second
      */
-    public BenchmarkLoadRun(BenchmarkConnectionSupplier connector, BenchmarkWorkload workload, int number, BenchmarkProgressListener watcher) {
+    public BenchmarkLoadRun(
+            BenchmarkConnectionSupplier connector,
+            BenchmarkWorkload workload,
+            int number,
+            BenchmarkProgressListener watcher) {
         this(connector, connector, workload, number, watcher);
     }
 
@@ -72,7 +76,8 @@ public final class BenchmarkLoadRun {
         BenchmarkRunContext scope = new BenchmarkRunContext(workload, number, "perf_" + Integer.toHexString(number));
         clients = new BenchmarkClients(connector, consumerConnector, scope, faults);
         int limit = workload.span().isBacklog() ? 0 : workload.sending().inFlightLimit();
-        flow = new BenchmarkInFlightLimiter(limit, workload.deliveriesPerMessage(), clients.ledgers(), clients.receipts());
+        flow = new BenchmarkInFlightLimiter(
+                limit, workload.deliveriesPerMessage(), clients.ledgers(), clients.receipts());
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.epona.perf.load;
 
 import io.epona.perf.workload.BenchmarkMessagePlan;
-import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.BenchmarkWorkload;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.DeliveryMode;

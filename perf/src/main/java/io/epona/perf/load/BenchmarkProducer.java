@@ -12,7 +12,8 @@ final class BenchmarkProducer implements AutoCloseable {
     private final BenchmarkInFlightLimiter flow;
     private final long share;
 
-    private BenchmarkProducer(Connection connection, BenchmarkSendStrategy sender, BenchmarkInFlightLimiter flow, long share) {
+    private BenchmarkProducer(
+            Connection connection, BenchmarkSendStrategy sender, BenchmarkInFlightLimiter flow, long share) {
         this.connection = connection;
         this.sender = sender;
         this.flow = flow;
@@ -20,10 +21,12 @@ final class BenchmarkProducer implements AutoCloseable {
     }
 
     /** The recorders that a producer updates and the limiter that it obeys. */
-    record ProducerTracking(BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter flow) {}
+    record ProducerTracking(
+            BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter flow) {}
 
     /** Takes ownership of the connection. */
-    static BenchmarkProducer open(Connection connection, BenchmarkRunContext scope, int number, ProducerTracking tracking)
+    static BenchmarkProducer open(
+            Connection connection, BenchmarkRunContext scope, int number, ProducerTracking tracking)
             throws JMSException {
         BenchmarkProducerSettings sending = scope.workload().sending();
         int mode = sending.batch() > 0 ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE;
@@ -33,7 +36,8 @@ final class BenchmarkProducer implements AutoCloseable {
         BenchmarkLatencyRecorder latencies = tracking.latencies();
         BenchmarkSendStrategy sender;
         if (sending.batch() > 0) {
-            sender = new BenchmarkTransactedSender(BenchmarkTransaction.of(session), outlet, ledger, latencies, sending.batch());
+            sender = new BenchmarkTransactedSender(
+                    BenchmarkTransaction.of(session), outlet, ledger, latencies, sending.batch());
         } else if (sending.window() > 0) {
             sender = new BenchmarkAsyncSender(outlet, ledger, latencies, sending.window());
         } else {

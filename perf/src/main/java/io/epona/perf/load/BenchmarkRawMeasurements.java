@@ -1,7 +1,7 @@
 package io.epona.perf.load;
 
-import io.epona.perf.result.BenchmarkThroughput;
 import io.epona.perf.result.BenchmarkDeliveryCheckResult;
+import io.epona.perf.result.BenchmarkThroughput;
 import org.HdrHistogram.Histogram;
 
 /**

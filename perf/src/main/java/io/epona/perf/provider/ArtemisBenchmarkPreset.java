@@ -161,7 +161,9 @@ final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
 
     /** Calibrates the timeout as {@code artemis create} does: the time to write and sync one block. */
     private static long syncNs(Path directory) throws IOException {
-        return new HardwareLimitsBenchmark(directory, CALIBRATION_MS).sync(BLOCK_LENGTH).getValueAtPercentile(MEDIAN);
+        return new HardwareLimitsBenchmark(directory, CALIBRATION_MS)
+                .sync(BLOCK_LENGTH)
+                .getValueAtPercentile(MEDIAN);
     }
 
     private String configuration(Path data, int port, long timeoutNs, String more) {

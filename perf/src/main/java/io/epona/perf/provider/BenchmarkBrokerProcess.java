@@ -42,7 +42,11 @@ public final class BenchmarkBrokerProcess implements AutoCloseable {
     private double readyMs;
 
     private BenchmarkBrokerProcess(
-            BenchmarkProviderPreset preset, BenchmarkBrokerLaunchSpec launch, Path directory, int port, BenchmarkConnectionFactorySpec factory) {
+            BenchmarkProviderPreset preset,
+            BenchmarkBrokerLaunchSpec launch,
+            Path directory,
+            int port,
+            BenchmarkConnectionFactorySpec factory) {
         this.preset = preset;
         this.launch = launch;
         this.directory = directory;

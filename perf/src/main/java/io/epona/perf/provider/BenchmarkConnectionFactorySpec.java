@@ -65,8 +65,9 @@ public record BenchmarkConnectionFactorySpec(
     }
 
     private <T> T create(Class<T> type) throws BenchmarkProviderException {
-        ClassLoader loader =
-                jars.isEmpty() ? BenchmarkConnectionFactorySpec.class.getClassLoader() : BenchmarkProviderClassLoader.of(jars);
+        ClassLoader loader = jars.isEmpty()
+                ? BenchmarkConnectionFactorySpec.class.getClassLoader()
+                : BenchmarkProviderClassLoader.of(jars);
         Thread.currentThread().setContextClassLoader(loader);
         try {
             Object factory = lookup == null ? instantiate(loader) : lookUp();
@@ -76,7 +77,8 @@ public record BenchmarkConnectionFactorySpec(
             throw new BenchmarkProviderException("not a " + type.getName() + ": class="
                     + (factory == null ? null : factory.getClass().getName()));
         } catch (ClassNotFoundException | LinkageError e) {
-            throw new BenchmarkProviderException("class not loaded: class=" + className + " problem=" + e + " jars=" + jars, e);
+            throw new BenchmarkProviderException(
+                    "class not loaded: class=" + className + " problem=" + e + " jars=" + jars, e);
         } catch (InvocationTargetException e) {
             throw new BenchmarkProviderException(
                     "factory threw an exception: class=" + className + " problem=" + e.getCause(), e);

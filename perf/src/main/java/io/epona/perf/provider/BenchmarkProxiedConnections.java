@@ -24,7 +24,8 @@ public final class BenchmarkProxiedConnections implements BenchmarkConnectionSup
         this.spec = spec;
         Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
         if (!matcher.find()) {
-            throw new BenchmarkProviderException("cutting connections requires a URL with a host and a port: url=" + spec.url());
+            throw new BenchmarkProviderException(
+                    "cutting connections requires a URL with a host and a port: url=" + spec.url());
         }
         broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
     }

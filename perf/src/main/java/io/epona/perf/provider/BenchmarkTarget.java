@@ -41,7 +41,8 @@ public final class BenchmarkTarget implements AutoCloseable {
      *
      * @param parent the parent of the new directory
      */
-    public static BenchmarkTarget start(BenchmarkProviderPreset preset, Path parent) throws BenchmarkProviderException, IOException {
+    public static BenchmarkTarget start(BenchmarkProviderPreset preset, Path parent)
+            throws BenchmarkProviderException, IOException {
         Files.createDirectories(parent);
         Path directory = Files.createTempDirectory(parent, "perf-" + preset.name() + "-");
         BenchmarkBrokerProcess broker = null;
@@ -71,7 +72,8 @@ public final class BenchmarkTarget implements AutoCloseable {
         return connect(name, null, spec);
     }
 
-    private static BenchmarkTarget connect(String name, BenchmarkProviderPreset preset, BenchmarkConnectionFactorySpec spec) {
+    private static BenchmarkTarget connect(
+            String name, BenchmarkProviderPreset preset, BenchmarkConnectionFactorySpec spec) {
         Map<String, Object> description = new LinkedHashMap<>(spec.describe());
         description.put("preset", name);
         return new BenchmarkTarget(name, spec, preset, description, null, null);
@@ -92,7 +94,8 @@ public final class BenchmarkTarget implements AutoCloseable {
         if (!isXa) {
             return factory.create()::createConnection;
         }
-        BenchmarkConnectionFactorySpec xaFactory = preset == null ? factory : factory.withClass(preset.xaFactoryClass());
+        BenchmarkConnectionFactorySpec xaFactory =
+                preset == null ? factory : factory.withClass(preset.xaFactoryClass());
         return xaFactory.createXa()::createXAConnection;
     }
 

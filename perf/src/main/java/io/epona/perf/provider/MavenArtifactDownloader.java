@@ -85,7 +85,8 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
         try {
             if (!process.waitFor(FETCH_LIMIT_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
                 process.destroy();
-                throw new BenchmarkProviderException("Maven could not fetch the jars: provider=" + name + " log=" + log);
+                throw new BenchmarkProviderException(
+                        "Maven could not fetch the jars: provider=" + name + " log=" + log);
             }
         } catch (InterruptedException e) {
             process.destroy();

@@ -12,8 +12,8 @@ final class OpenMqBenchmarkPreset implements BenchmarkProviderPreset {
     /** The last version that runs on JDK 17. */
     static final String VERSION = "6.5.1";
 
-    private static final MavenArtifactDownloader ARTIFACTS =
-            new MavenArtifactDownloader("openmq-" + VERSION, List.of("org.glassfish.mq:mq-distribution:" + VERSION + ":zip"));
+    private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(
+            "openmq-" + VERSION, List.of("org.glassfish.mq:mq-distribution:" + VERSION + ":zip"));
 
     /** The default heap of 192 MiB is too small for a backlog. */
     private static final List<String> JVM = List.of("-Xms192m", "-Xmx1g", "-Xss256k", "-XX:MaxGCPauseMillis=5000");

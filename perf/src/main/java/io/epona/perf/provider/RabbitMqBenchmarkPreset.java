@@ -46,7 +46,8 @@ final class RabbitMqBenchmarkPreset implements BenchmarkProviderPreset {
 
     @Override
     public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException {
-        throw new BenchmarkProviderException("the harness cannot start this broker; pass the URL of a running one: provider="
-                + name() + " url=" + url(0));
+        throw new BenchmarkProviderException(
+                "the harness cannot start this broker; pass the URL of a running one: provider=" + name() + " url="
+                        + url(0));
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.perf.report;
 
+import io.epona.perf.result.BenchmarkJsonCodec;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
-import io.epona.perf.result.BenchmarkJsonCodec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,8 @@ public final class BenchmarkHtmlReport {
         for (BenchmarkResult result : results) {
             page.append("<h2>").append(SvgBuilder.escaped(result.label())).append("</h2>\n<p>");
             page.append(SvgBuilder.escaped(result.verification().text())).append("</p>\n<pre>");
-            page.append(SvgBuilder.escaped(BenchmarkJsonCodec.write(settings(result)))).append("</pre>\n");
+            page.append(SvgBuilder.escaped(BenchmarkJsonCodec.write(settings(result))))
+                    .append("</pre>\n");
         }
         return page.append("</body></html>\n").toString();
     }

@@ -18,7 +18,9 @@ public final class BenchmarkTextReport {
         }
         var rates = result.rates();
         StringBuilder text = new StringBuilder(result.label()).append('\n');
-        text.append("sent ").append(BenchmarkNumberFormat.rate(rates.sentPerS())).append("/s");
+        text.append("sent ")
+                .append(BenchmarkNumberFormat.rate(rates.sentPerS()))
+                .append("/s");
         text.append(", received ")
                 .append(BenchmarkNumberFormat.rate(rates.receivedPerS()))
                 .append("/s");

@@ -11,7 +11,8 @@ import java.util.Map;
  * @param samples by contender; the first is Epona or, with {@code variants}, the baseline
  * @param floors the hardware limits measured before each round; empty if no goal needs them
  */
-record BenchmarkRowResult(BenchmarkTableRow row, Map<String, List<BenchmarkRunFigures>> samples, List<LatencyFloor> floors) {
+record BenchmarkRowResult(
+        BenchmarkTableRow row, Map<String, List<BenchmarkRunFigures>> samples, List<LatencyFloor> floors) {
     List<String> contenders() {
         return List.copyOf(samples.keySet());
     }

@@ -1,9 +1,9 @@
 package io.epona.perf.table;
 
 import io.epona.perf.report.BenchmarkMetric;
-import io.epona.perf.result.BenchmarkResult;
-import io.epona.perf.result.BenchmarkJsonFieldReader;
 import io.epona.perf.result.BenchmarkJsonCodec;
+import io.epona.perf.result.BenchmarkJsonFieldReader;
+import io.epona.perf.result.BenchmarkResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -24,7 +24,8 @@ record BenchmarkRunFigures(Map<String, Double> figures, String mark) {
 
     /** Reads the result that the command wrote. */
     static BenchmarkRunFigures read(String command, Path file) throws IOException {
-        BenchmarkJsonFieldReader fields = new BenchmarkJsonFieldReader(file.toString(), BenchmarkJsonCodec.readFile(file));
+        BenchmarkJsonFieldReader fields =
+                new BenchmarkJsonFieldReader(file.toString(), BenchmarkJsonCodec.readFile(file));
         return command.equals(BenchmarkTableRow.RUN) ? of(BenchmarkResult.of(fields)) : ofFootprint(fields);
     }
 

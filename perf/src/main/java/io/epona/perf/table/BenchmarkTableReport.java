@@ -8,7 +8,8 @@ final class BenchmarkTableReport {
     private BenchmarkTableReport() {}
 
     static String markdown(List<BenchmarkRowResult> outcomes, BenchmarkTableSettings settings) {
-        BenchmarkTextTable table = new BenchmarkTextTable("row", "work", "figure", "own", "beside", "theirs", "measure", "goal", "");
+        BenchmarkTextTable table =
+                new BenchmarkTextTable("row", "work", "figure", "own", "beside", "theirs", "measure", "goal", "");
         StringBuilder marks = new StringBuilder();
         for (BenchmarkRowResult outcome : outcomes) {
             for (PerformanceGoal goal : outcome.row().goals()) {
@@ -53,7 +54,8 @@ final class BenchmarkTableReport {
         }
     }
 
-    private static void add(BenchmarkTextTable table, BenchmarkRowResult outcome, PerformanceGoal goal, List<String> pair) {
+    private static void add(
+            BenchmarkTextTable table, BenchmarkRowResult outcome, PerformanceGoal goal, List<String> pair) {
         String own = pair.get(0);
         String peer = pair.get(1);
         MedianAndRange mine = outcome.spread(own, goal.figure());

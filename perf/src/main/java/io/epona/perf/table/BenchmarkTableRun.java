@@ -1,8 +1,8 @@
 package io.epona.perf.table;
 
-import io.epona.perf.machine.HardwareLimitsBenchmark;
-import io.epona.perf.machine.BenchmarkMachineDescription;
 import io.epona.perf.machine.BenchmarkClock;
+import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.machine.HardwareLimitsBenchmark;
 import io.epona.perf.result.BenchmarkJsonCodec;
 import io.epona.perf.table.PerformanceGoal.LatencyFloor;
 import java.io.IOException;
@@ -157,7 +157,8 @@ public final class BenchmarkTableRun {
         return runner.run(command, file(run.row, run.label, run.round), onStarted);
     }
 
-    private Map<String, BenchmarkRunFigures> runSequentially(Map<String, Run> runs) throws IOException, InterruptedException {
+    private Map<String, BenchmarkRunFigures> runSequentially(Map<String, Run> runs)
+            throws IOException, InterruptedException {
         Map<String, BenchmarkRunFigures> samples = new LinkedHashMap<>();
         for (Map.Entry<String, Run> each : runs.entrySet()) {
             samples.put(each.getKey(), measure(each.getValue(), settings, process -> {}));

@@ -11,7 +11,8 @@ import java.util.Map;
  * @param isBacklog whether consumers start only after the producers have finished
  * @param drainMs time without a delivery after which the run stops waiting for missing messages
  */
-public record BenchmarkDurationSettings(long warmupMs, long durationMs, long messageLimit, boolean isBacklog, long drainMs) {
+public record BenchmarkDurationSettings(
+        long warmupMs, long durationMs, long messageLimit, boolean isBacklog, long drainMs) {
     private static final long DAY_MS = 86_400_000;
 
     /** Checks the ranges. */

@@ -11,7 +11,8 @@ import java.util.Map;
  * @param groups the number of JMSXGroupID values, used round-robin; 0: none
  * @param customers the number of values of the property {@value #CUSTOMER}, used round-robin; 0: none
  */
-public record BenchmarkMessageSettings(MessageSizeDistribution sizes, List<Integer> priorities, int groups, int customers) {
+public record BenchmarkMessageSettings(
+        MessageSizeDistribution sizes, List<Integer> priorities, int groups, int customers) {
     /** A property for a broker to index. */
     public static final String CUSTOMER = "customer";
 

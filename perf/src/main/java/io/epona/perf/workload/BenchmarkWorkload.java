@@ -39,7 +39,9 @@ public record BenchmarkWorkload(
                     "selectors require the same number of consumers on every queue: consumers=" + consumers + " queues="
                             + destinations.count());
         }
-        if (isXa && (sending.batch() == 0 || consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.TRANSACTED)) {
+        if (isXa
+                && (sending.batch() == 0
+                        || consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.TRANSACTED)) {
             throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch=" + sending.batch()
                     + " ack=" + consuming.acknowledge());
         }

@@ -1,9 +1,9 @@
 package io.epona.perf.jmh;
 
 import io.epona.broker.queue.ConsumerDeliverySender;
-import io.epona.broker.queue.QueueDispatchTurn;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.queue.QueueDispatchTurn;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import java.util.ArrayList;

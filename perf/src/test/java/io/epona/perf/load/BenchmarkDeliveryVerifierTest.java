@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.perf.result.BenchmarkDeliveryCheckResult;
-import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.BenchmarkConsumerSettings;
 import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
-import io.epona.perf.workload.BenchmarkMessagePlan;
-import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
+import io.epona.perf.workload.BenchmarkMessagePlan;
 import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import org.junit.jupiter.api.Test;

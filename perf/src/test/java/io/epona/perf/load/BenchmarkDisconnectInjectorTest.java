@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BenchmarkConnectionFactorySpec;
 import io.epona.perf.provider.BenchmarkProxiedConnections;
+import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.workload.BenchmarkConsumerSettings;
 import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
+import io.epona.perf.workload.BenchmarkDurationSettings;
 import io.epona.perf.workload.BenchmarkProducerSettings;
 import io.epona.perf.workload.BenchmarkWorkload;
-import io.epona.perf.workload.BenchmarkDurationSettings;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -39,11 +39,13 @@ class BenchmarkDisconnectInjectorTest {
                         .start();
                 BenchmarkTarget target = BenchmarkTarget.connect(
                         "epona",
-                        BenchmarkConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), broker.uri()));
+                        BenchmarkConnectionFactorySpec.of(
+                                List.of(), EponaConnectionFactory.class.getName(), broker.uri()));
                 BenchmarkProxiedConnections detours = target.proxiedConnections()) {
             BenchmarkDisconnectInjector cutter = new BenchmarkDisconnectInjector(detours, 1, 1);
 
-            BenchmarkRawMeasurements outcome = new BenchmarkLoadRun(target.connector(false), detours, workload, 1, cutter).run();
+            BenchmarkRawMeasurements outcome =
+                    new BenchmarkLoadRun(target.connector(false), detours, workload, 1, cutter).run();
 
             assertTrue(outcome.verification().isGood(), outcome.verification().text());
             assertEquals(outcome.verification().sent(), outcome.verification().received());

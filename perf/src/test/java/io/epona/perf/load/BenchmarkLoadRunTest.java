@@ -3,13 +3,13 @@ package io.epona.perf.load;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.BenchmarkConsumerSettings;
 import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
-import io.epona.perf.workload.BenchmarkProducerSettings;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
 import io.epona.perf.workload.BenchmarkDurationSettings;
 import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,13 +42,17 @@ class BenchmarkLoadRunTest extends BrokerTest {
                 Arguments.of(
                         "CLIENT acknowledgement",
                         small.with(new BenchmarkConsumerSettings(1, Acknowledge.CLIENT, 10, false, false))),
-                Arguments.of("DUPS_OK", small.with(new BenchmarkConsumerSettings(1, Acknowledge.DUPS_OK, 1, true, false))),
-                Arguments.of("receive", small.with(new BenchmarkConsumerSettings(2, Acknowledge.AUTO, 1, false, false))),
+                Arguments.of(
+                        "DUPS_OK", small.with(new BenchmarkConsumerSettings(1, Acknowledge.DUPS_OK, 1, true, false))),
+                Arguments.of(
+                        "receive", small.with(new BenchmarkConsumerSettings(2, Acknowledge.AUTO, 1, false, false))),
                 Arguments.of(
                         "non-persistent",
-                        small.with(new BenchmarkProducerSettings(3, 0, 0, 0, false, 100)).with(three)),
+                        small.with(new BenchmarkProducerSettings(3, 0, 0, 0, false, 100))
+                                .with(three)),
                 Arguments.of(
-                        "topic", small.with(new BenchmarkDestinationSettings(true, 2)).with(three)),
+                        "topic",
+                        small.with(new BenchmarkDestinationSettings(true, 2)).with(three)),
                 Arguments.of(
                         "topic with selectors",
                         small.with(new BenchmarkDestinationSettings(true, 1))
@@ -66,9 +70,11 @@ class BenchmarkLoadRunTest extends BrokerTest {
                                 MessageSizeDistribution.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
                 Arguments.of(
                         "customers",
-                        small.with(new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 0, 5))),
+                        small.with(
+                                new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 0, 5))),
                 Arguments.of(
-                        "groups", small.with(new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 5))),
+                        "groups",
+                        small.with(new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 5))),
                 Arguments.of("open loop", small.with(new BenchmarkProducerSettings(2, 2_000, 0, 0, true, 0))));
     }
 

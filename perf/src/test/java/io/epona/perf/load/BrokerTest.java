@@ -52,7 +52,8 @@ abstract class BrokerTest {
                 workload);
     }
 
-    private BenchmarkRawMeasurements run(BenchmarkConnectionSupplier connector, BenchmarkWorkload workload) throws Exception {
+    private BenchmarkRawMeasurements run(BenchmarkConnectionSupplier connector, BenchmarkWorkload workload)
+            throws Exception {
         return new BenchmarkLoadRun(connector, workload, runs.incrementAndGet(), tick -> {}).run();
     }
 }

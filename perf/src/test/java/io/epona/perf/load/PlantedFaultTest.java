@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.perf.load.FaultyFactory.Fault;
 import io.epona.perf.result.BenchmarkDeliveryCheckResult;
-import io.epona.perf.workload.BenchmarkProducerSettings;
 import io.epona.perf.workload.BenchmarkDurationSettings;
+import io.epona.perf.workload.BenchmarkProducerSettings;
 import io.epona.perf.workload.Workloads;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;

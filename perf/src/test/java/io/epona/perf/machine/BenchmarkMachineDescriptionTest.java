@@ -49,11 +49,14 @@ class BenchmarkMachineDescriptionTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void shouldReadProcessResourceUsage() throws Exception {
-        ProcessResourceUsage usage = ProcessResourceUsage.of(ProcessHandle.current().pid());
+        ProcessResourceUsage usage =
+                ProcessResourceUsage.of(ProcessHandle.current().pid());
 
         assertTrue(usage.cpuNs() > 0);
         assertTrue(usage.residentBytes() > 1 << 20);
-        assertEquals(50, new ProcessResourceUsage(2_000, 1_500, 0).cpuPercentSince(new ProcessResourceUsage(1_000, 1_000, 0)));
+        assertEquals(
+                50,
+                new ProcessResourceUsage(2_000, 1_500, 0).cpuPercentSince(new ProcessResourceUsage(1_000, 1_000, 0)));
         assertThrows(IOException.class, () -> ProcessResourceUsage.of(Long.MAX_VALUE));
     }
 

@@ -62,12 +62,17 @@ class BenchmarkConnectionFactorySpecTest {
     @Test
     void shouldReportWhatIsMissing() {
         fails("class=x.Y", new BenchmarkConnectionFactorySpec(List.of(), "x.Y", null, Map.of(), null));
-        fails("class=java.lang.Object", new BenchmarkConnectionFactorySpec(List.of(), "java.lang.Object", null, Map.of(), null));
+        fails(
+                "class=java.lang.Object",
+                new BenchmarkConnectionFactorySpec(List.of(), "java.lang.Object", null, Map.of(), null));
         fails("setters=", new BenchmarkConnectionFactorySpec(List.of(), "java.lang.Object", "x", Map.of(), null));
         fails(
                 "name=dd",
-                new BenchmarkConnectionFactorySpec(List.of(), BeanContextFactory.class.getName(), null, Map.of(), "dd"));
-        fails("EPONA-1014", BenchmarkConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), "http://x"));
+                new BenchmarkConnectionFactorySpec(
+                        List.of(), BeanContextFactory.class.getName(), null, Map.of(), "dd"));
+        fails(
+                "EPONA-1014",
+                BenchmarkConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), "http://x"));
     }
 
     private static void fails(String values, BenchmarkConnectionFactorySpec spec) {
@@ -91,15 +96,17 @@ class BenchmarkConnectionFactorySpecTest {
 
     @Test
     void shouldNotShowSecrets() {
-        Map<String, Object> shown =
-                new BenchmarkConnectionFactorySpec(List.of(), BEAN, null, Map.of("jmsPassword", "x1y2z3"), null).describe();
+        Map<String, Object> shown = new BenchmarkConnectionFactorySpec(
+                        List.of(), BEAN, null, Map.of("jmsPassword", "x1y2z3"), null)
+                .describe();
 
         assertFalse(shown.toString().contains("x1y2z3"), shown.toString());
     }
 
     @Test
     void shouldListTheKnownProviders() {
-        BenchmarkProviderException e = assertThrows(BenchmarkProviderException.class, () -> BenchmarkPresetRegistry.named("x"));
+        BenchmarkProviderException e =
+                assertThrows(BenchmarkProviderException.class, () -> BenchmarkPresetRegistry.named("x"));
 
         assertTrue(e.getMessage().contains("known=epona,epona-cluster,artemis,artemis-best"), e.getMessage());
     }

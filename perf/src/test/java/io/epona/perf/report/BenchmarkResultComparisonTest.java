@@ -32,14 +32,17 @@ class BenchmarkResultComparisonTest {
 
     @Test
     void shouldOmitFiguresThatNoResultHas() {
-        assertFalse(BenchmarkResultComparison.table(List.of(baseline, other)).text().contains("drained"));
+        assertFalse(
+                BenchmarkResultComparison.table(List.of(baseline, other)).text().contains("drained"));
     }
 
     @Test
     void shouldMarkAMissedRate() {
         BenchmarkResult missed = SampleResults.of("slow", new BenchmarkThroughput(2_000, 1_000, 1_000, 0, 10), 1_000);
 
-        assertTrue(BenchmarkResultComparison.table(List.of(baseline, missed)).text().contains("MISSED RATE"));
+        assertTrue(BenchmarkResultComparison.table(List.of(baseline, missed))
+                .text()
+                .contains("MISSED RATE"));
         assertTrue(BenchmarkHtmlReport.page(List.of(baseline, missed)).contains("slow: MISSED RATE"));
     }
 

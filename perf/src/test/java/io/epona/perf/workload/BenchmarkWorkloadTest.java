@@ -16,7 +16,9 @@ class BenchmarkWorkloadTest {
         refuses("rate=-1.0", () -> new BenchmarkProducerSettings(1, -1, 0, 0, true, 0));
         refuses("rate=NaN", () -> new BenchmarkProducerSettings(1, Double.NaN, 0, 0, true, 0));
         refuses("queues=50001 allowed=1..50000", () -> new BenchmarkDestinationSettings(false, 50_001));
-        refuses("priorities=[10]", () -> new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(10), 0));
+        refuses(
+                "priorities=[10]",
+                () -> new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(10), 0));
         refuses("duration=0", () -> new BenchmarkDurationSettings(0, 0, 0, false, 1));
         refuses("window=1 batch=1", () -> new BenchmarkProducerSettings(1, 0, 1, 1, true, 0));
     }

@@ -45,7 +45,8 @@ public record MdbDestination(
         }
         EponaDestination found = source.destination;
         if (spec.destinationType() != null && spec.isTopic() == found.isQueue()) {
-            throw AdapterPropertyValues.contradiction("destinationType=" + spec.destinationType(), "destination=" + found);
+            throw AdapterPropertyValues.contradiction(
+                    "destinationType=" + spec.destinationType(), "destination=" + found);
         } else if (found.isQueue() && spec.needsTopic()) {
             throw new InvalidPropertyException("a queue has no subscriptions: name a topic, with destinationType="
                     + AdapterPropertyValues.TOPIC + ": destination=" + found);

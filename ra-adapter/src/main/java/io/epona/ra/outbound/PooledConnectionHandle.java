@@ -39,7 +39,10 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
 
     /** @param clientId the connection factory's client id, or null */
     public PooledConnectionHandle(
-            PooledConnectionSource source, ConnectionRequestInfo request, SessionMessagingDomain kind, String clientId) {
+            PooledConnectionSource source,
+            ConnectionRequestInfo request,
+            SessionMessagingDomain kind,
+            String clientId) {
         this.source = source;
         this.request = request;
         this.kind = kind;

@@ -19,7 +19,8 @@ final class PooledConsumerHandle implements QueueReceiver, TopicSubscriber {
     private final boolean isNoLocal;
     private volatile boolean isClosed;
 
-    PooledConsumerHandle(PooledSessionHandle session, JMSConsumer consumer, Destination destination, boolean isNoLocal) {
+    PooledConsumerHandle(
+            PooledSessionHandle session, JMSConsumer consumer, Destination destination, boolean isNoLocal) {
         this.session = session;
         this.consumer = consumer;
         this.destination = destination;

@@ -101,7 +101,8 @@ final class PooledSessionBinding {
         try {
             connection = lease.connection();
             if (connection == null) {
-                throw JmsExceptionFactory.of(ErrorCode.CLOSED, "the server closed the pooled connection during allocation");
+                throw JmsExceptionFactory.of(
+                        ErrorCode.CLOSED, "the server closed the pooled connection during allocation");
             }
             ManagedConnectionXaResource enlistment = connection.enlistment();
             physical = pin == null ? enlistment.own() : pin.connection();

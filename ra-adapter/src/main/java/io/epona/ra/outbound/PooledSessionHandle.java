@@ -239,7 +239,8 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     private PooledConsumerHandle consumer(
             Destination destination, boolean isNoLocal, JmsExceptionTranslator.Call<JMSConsumer> open)
             throws JMSException {
-        PooledConsumerHandle consumer = new PooledConsumerHandle(this, JmsExceptionTranslator.get(open), destination, isNoLocal);
+        PooledConsumerHandle consumer =
+                new PooledConsumerHandle(this, JmsExceptionTranslator.get(open), destination, isNoLocal);
         opened(consumer);
         return consumer;
     }

@@ -15,7 +15,8 @@ public interface ModelTestAdminDriver {
 
     ModelTestBrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit);
 
-    ModelTestBrokerResponse move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit);
+    ModelTestBrokerResponse move(
+            ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit);
 
     /** @param dueMs 0 for at once, negative to cancel the messages */
     ModelTestBrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs);

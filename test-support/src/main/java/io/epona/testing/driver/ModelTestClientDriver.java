@@ -59,7 +59,8 @@ public interface ModelTestClientDriver {
      * Moves deliveries of one consumer to a new, closed one in another session of the client, and returns their new
      * tags.
      */
-    List<ModelTestObservedDelivery> load(List<ModelTestObservedDelivery> deliveries, ModelSessionId session, int consumer);
+    List<ModelTestObservedDelivery> load(
+            List<ModelTestObservedDelivery> deliveries, ModelSessionId session, int consumer);
 
     List<ModelTestObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector);
 

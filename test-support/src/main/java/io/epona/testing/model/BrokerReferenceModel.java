@@ -1,13 +1,13 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestObservedDestination;
-import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelTestObservedDestination;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,8 +103,8 @@ public final class BrokerReferenceModel {
     }
 
     public void prepare(String branch, ModelSessionId session, List<ModelMessageCopy> consumed) {
-        boolean isChecked =
-                setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) && session.client() == TransactionsModel.CHECKED_CLIENT;
+        boolean isChecked = setup.has(ModelTestFeature.CHECKED_TRANSACTIONS)
+                && session.client() == TransactionsModel.CHECKED_CLIENT;
         transactions.prepare(branch, session, consumed, sender(session), isChecked);
     }
 

@@ -21,7 +21,8 @@ public final class BulkOperationsModel {
     }
 
     /** A browser sees messages in flight, too, but none that has expired or waits for its first delivery. */
-    public void checkBrowsed(ModelDestinationName queue, ModelSelector selector, List<ModelTestObservedDelivery> browsed) {
+    public void checkBrowsed(
+            ModelDestinationName queue, ModelSelector selector, List<ModelTestObservedDelivery> browsed) {
         List<ModelMessageCopy> expected = selected(queue, selector)
                 .filter(copy -> !copy.isExpired(topology.nowMs) && !(copy.isWaiting() && copy.deliveryCount == 0))
                 .toList();
@@ -54,7 +55,8 @@ public final class BulkOperationsModel {
             ModelMessage moved = copy.message().movedTo(target, copy.message().expirationMs());
             long dueMs = copy.isWaiting() ? copy.dueMs : 0;
             copy.remove();
-            ModelMessageArrival arrival = new ModelMessageArrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
+            ModelMessageArrival arrival =
+                    new ModelMessageArrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
             arrival.isMarkOptional = copy.arrival.isMarkOptional;
             topology.publish(arrival, null);
         }

@@ -1,8 +1,8 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelConsumerSpec;
-import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestObservedDelivery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestObservedDestination;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -85,7 +85,8 @@ public final class MessageHistoryModel {
                 .toList();
         for (ModelMessageArrival arrival : replayed) {
             topology.publish(
-                    new ModelMessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs), null);
+                    new ModelMessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs),
+                    null);
         }
         return replayed.size();
     }

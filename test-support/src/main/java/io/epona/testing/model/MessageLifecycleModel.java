@@ -196,7 +196,9 @@ final class MessageLifecycleModel {
 
     private boolean isOverLimit(ModelDestinationPolicy policy, List<ModelMessageCopy> ready) {
         return DestinationTopologyModel.reaches(ready.size() - 1, policy.number("maxMessages"))
-                || ready.size() > 1 && DestinationTopologyModel.reaches(DestinationTopologyModel.bytesOf(ready), policy.number("maxBytes"))
+                || ready.size() > 1
+                        && DestinationTopologyModel.reaches(
+                                DestinationTopologyModel.bytesOf(ready), policy.number("maxBytes"))
                 || DestinationTopologyModel.reaches(topology.nowMs - ready.get(0).arrivalMs, policy.number("maxAgeMs"));
     }
 

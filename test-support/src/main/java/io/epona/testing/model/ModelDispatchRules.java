@@ -71,8 +71,8 @@ final class ModelDispatchRules {
 
     static void checkContent(ModelMessageCopy copy, ModelTestObservedDelivery delivery) {
         ModelMessage message = copy.message();
-        ModelTestObservedDelivery.Headers headers =
-                new ModelTestObservedDelivery.Headers(message.isPersistent(), message.priority(), message.expirationMs() != 0);
+        ModelTestObservedDelivery.Headers headers = new ModelTestObservedDelivery.Headers(
+                message.isPersistent(), message.priority(), message.expirationMs() != 0);
         boolean isInquiry = delivery.properties().containsKey("JMS_Epona_Xid");
         ModelViolation.unless(
                 message.destination().equals(delivery.destination())

@@ -1,11 +1,11 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
-import io.epona.testing.driver.SeededTestMessageBody;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelXaBranchDecision;
+import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelScheduleSpec;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelQueue;
 import io.epona.testing.model.ModelViolation;
@@ -70,7 +70,8 @@ final class ModelTestAdminSteps {
         setProperties(
                 run,
                 destination,
-                new RandomDestinationProperties(run.swarm.setup().features(), run.random, run.swarm.queues()).changes());
+                new RandomDestinationProperties(run.swarm.setup().features(), run.random, run.swarm.queues())
+                        .changes());
     }
 
     static void setProperties(ModelTestRunContext run, ModelDestinationName destination, Map<String, String> changes) {
@@ -88,7 +89,8 @@ final class ModelTestAdminSteps {
     }
 
     /** A sweep with a limit takes more if it is repeated. */
-    private static ModelTestBrokerResponse sweep(ModelTestRunContext run, boolean isRepeatable, Supplier<ModelTestBrokerResponse> call) {
+    private static ModelTestBrokerResponse sweep(
+            ModelTestRunContext run, boolean isRepeatable, Supplier<ModelTestBrokerResponse> call) {
         return isRepeatable ? run.crashable(false, call) : call.get();
     }
 
@@ -113,7 +115,9 @@ final class ModelTestAdminSteps {
 
     /** A long sweep is done in parts, between which limits and last values take effect. */
     static int limitFor(ModelTestRunContext run, ModelDestinationName target, int limit) {
-        return run.topology.isRestricted(target) && !run.has(ModelTestFeature.MAXIMUM_BODIES) ? Math.min(limit, 4) : limit;
+        return run.topology.isRestricted(target) && !run.has(ModelTestFeature.MAXIMUM_BODIES)
+                ? Math.min(limit, 4)
+                : limit;
     }
 
     static void move(ModelTestRunContext run) {

@@ -2,9 +2,9 @@ package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelQueue;
@@ -67,7 +67,8 @@ final class ModelTestCompoundSteps {
         }
     }
 
-    private static void setProperties(ModelTestRunContext run, ModelDestinationName destination, Map<String, String> changes) {
+    private static void setProperties(
+            ModelTestRunContext run, ModelDestinationName destination, Map<String, String> changes) {
         ModelTestAdminSteps.setProperties(run, destination, changes);
         run.verify();
     }
@@ -134,7 +135,8 @@ final class ModelTestCompoundSteps {
     }
 
     private static void leaveBacklog(ModelTestRunContext run) {
-        ModelConsumer consumer = ModelTestConsumerSteps.open(run, ModelTestConsumerSteps.durable(run, ARCHIVE, "away", ModelConsumerSpec.NOW));
+        ModelConsumer consumer = ModelTestConsumerSteps.open(
+                run, ModelTestConsumerSteps.durable(run, ARCHIVE, "away", ModelConsumerSpec.NOW));
         close(run, consumer);
         sendTo(run, ARCHIVE);
         ModelTestProducerSteps.turnLogOver(run);

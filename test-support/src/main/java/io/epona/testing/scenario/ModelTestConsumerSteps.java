@@ -2,10 +2,10 @@ package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelMessageCopy;
@@ -44,7 +44,10 @@ final class ModelTestConsumerSteps {
         ModelDestination temporary = run.pick(run.topology.destinations().stream()
                 .filter(each -> each.address().isTemporary() && each.owner() == session.client()));
         ModelDestinationName destination = temporary != null && run.oneIn(2) ? temporary.address() : run.destination();
-        if (destination.isTopic() && !destination.isTemporary() && run.has(ModelTestFeature.WILDCARDS) && run.oneIn(3)) {
+        if (destination.isTopic()
+                && !destination.isTemporary()
+                && run.has(ModelTestFeature.WILDCARDS)
+                && run.oneIn(3)) {
             destination = ModelDestinationName.topic(run.pick(List.of("prices.*", "prices.#", "#")));
         }
         return spec(run, session, destination, "s" + run.random.nextInt(3), ModelConsumerSpec.NOW);
@@ -52,10 +55,15 @@ final class ModelTestConsumerSteps {
 
     /** A consumer of any kind that the session's client can have there. */
     static ModelConsumerSpec spec(
-            ModelTestRunContext run, ModelSessionId session, ModelDestinationName destination, String name, long fromMs) {
+            ModelTestRunContext run,
+            ModelSessionId session,
+            ModelDestinationName destination,
+            String name,
+            long fromMs) {
         boolean hasClientId = !ModelSessionId.clientId(session.client()).isEmpty();
         ModelConsumerSpec.Kind kind = run.pick(Stream.of(ModelConsumerSpec.Kind.values())
-                .filter(each -> each == ModelConsumerSpec.Kind.PLAIN || destination.isTopic() && !destination.isTemporary())
+                .filter(each ->
+                        each == ModelConsumerSpec.Kind.PLAIN || destination.isTopic() && !destination.isTemporary())
                 .filter(each -> each != ModelConsumerSpec.Kind.DURABLE || hasClientId));
         return new ModelConsumerSpec(
                 run.nextId(),
@@ -113,7 +121,15 @@ final class ModelTestConsumerSteps {
         int id = run.nextId();
         ModelSessionId session = new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         return new ModelConsumerSpec(
-                id, session, topic, ModelSelector.ALL, ModelConsumerSpec.Kind.SHARED_DURABLE, prefix + id, false, 0, fromMs);
+                id,
+                session,
+                topic,
+                ModelSelector.ALL,
+                ModelConsumerSpec.Kind.SHARED_DURABLE,
+                prefix + id,
+                false,
+                0,
+                fromMs);
     }
 
     /** Null if it is not opened. */
@@ -224,7 +240,9 @@ final class ModelTestConsumerSteps {
         if (!copies.isEmpty()) {
             int id = run.nextId();
             run.note("load " + ModelTestRunContext.deliveries(copies) + " into consumer " + id + " of " + session);
-            run.model.consumers().load(copies, run.clients.load(ModelTestRunContext.deliveries(copies), session, id), session);
+            run.model
+                    .consumers()
+                    .load(copies, run.clients.load(ModelTestRunContext.deliveries(copies), session, id), session);
         }
     }
 

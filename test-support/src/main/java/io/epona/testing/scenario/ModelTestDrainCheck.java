@@ -1,10 +1,10 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelConsumerSpec;
-import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestRestartKind;
 import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestRestartKind;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelMessageCopy;
@@ -69,8 +69,8 @@ final class ModelTestDrainCheck {
         List<ModelConsumer> consumers = new ArrayList<>();
         for (ModelQueue source : run.topology.sources()) {
             if (source.isDurable() && source.size() > 0) {
-                ModelConsumerSpec spec =
-                        ModelTestConsumerSteps.rejoin(run, source, new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+                ModelConsumerSpec spec = ModelTestConsumerSteps.rejoin(
+                        run, source, new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
                 run.expect(true, run.clients.open(spec));
                 consumers.add(run.model.open(spec));
             }

@@ -1,10 +1,10 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelTestRestartKind;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestRestartKind;
 import io.epona.testing.model.ModelMessageCopy;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +42,8 @@ final class ModelTestFaultSteps {
         long nowMs = run.faults.nowMs();
         setClock(run, nowMs - run.pick(List.of(1_000L, 90_000L, 86_400_000L)));
         // A broker that starts with this clock would have messages wait again that were due.
-        boolean isRestarted = run.has(ModelTestFeature.RESTARTS) && run.oneIn(2) && run.mayDrift() && !run.model.hasDueTimes();
+        boolean isRestarted =
+                run.has(ModelTestFeature.RESTARTS) && run.oneIn(2) && run.mayDrift() && !run.model.hasDueTimes();
         if (isRestarted) {
             run.note("restart");
             run.faults.restart(ModelTestRestartKind.KILL, Set.of());
@@ -55,7 +56,9 @@ final class ModelTestFaultSteps {
         Set<Integer> lost = new TreeSet<>();
         // A real broker would wait for them for the whole grace period.
         if (run.has(ModelTestFeature.CLIENT_FAILURES) && run.has(ModelTestFeature.VIRTUAL_TIME)) {
-            IntStream.range(0, ModelSessionId.CLIENTS).filter(client -> run.oneIn(4)).forEach(lost::add);
+            IntStream.range(0, ModelSessionId.CLIENTS)
+                    .filter(client -> run.oneIn(4))
+                    .forEach(lost::add);
         }
         restart(run, run.pick(List.of(ModelTestRestartKind.values())), lost);
     }
@@ -134,7 +137,8 @@ final class ModelTestFaultSteps {
                 run, each -> run.model.transactions().pending(each).isEmpty());
         if (session != null) {
             List<ModelMessageCopy> consumed = ModelTestSettlementSteps.seen(run, session);
-            run.note("commit " + session + " " + ModelTestRunContext.shortened(ModelTestRunContext.deliveries(consumed)));
+            run.note("commit " + session + " "
+                    + ModelTestRunContext.shortened(ModelTestRunContext.deliveries(consumed)));
             run.expect(true, run.clients.commit(session, ModelTestRunContext.deliveries(consumed)));
             run.model.commit(session, consumed);
         }

@@ -1,7 +1,7 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import java.util.EnumSet;
 import java.util.List;
@@ -55,7 +55,10 @@ final class ModelTestFeatureSelection {
         }
         if (features.contains(ModelTestFeature.BYTE_LIMITS)) {
             // The model knows the size of a message only roughly.
-            features.removeAll(Set.of(ModelTestFeature.LONG_NAMES, ModelTestFeature.MAXIMUM_BODIES, ModelTestFeature.CHECKED_TRANSACTIONS));
+            features.removeAll(Set.of(
+                    ModelTestFeature.LONG_NAMES,
+                    ModelTestFeature.MAXIMUM_BODIES,
+                    ModelTestFeature.CHECKED_TRANSACTIONS));
         }
         if (features.contains(ModelTestFeature.PATTERN_SETTINGS)) {
             // The broker asks again, at a time of its own, if a limit has emptied the queue of its questions.
@@ -63,7 +66,11 @@ final class ModelTestFeatureSelection {
         }
         if (features.contains(ModelTestFeature.MAXIMUM_BODIES)) {
             // The simulated disk is in the heap.
-            features.removeAll(Set.of(ModelTestFeature.FAN_OUT, ModelTestFeature.HISTORY, ModelTestFeature.REPLICATION, ModelTestFeature.FULL_DISK));
+            features.removeAll(Set.of(
+                    ModelTestFeature.FAN_OUT,
+                    ModelTestFeature.HISTORY,
+                    ModelTestFeature.REPLICATION,
+                    ModelTestFeature.FULL_DISK));
         }
         return features;
     }

@@ -2,14 +2,14 @@ package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.model.DestinationTopologyModel;
 import io.epona.testing.model.MessageHistoryModel;
 import io.epona.testing.model.ModelQueue;
 import io.epona.testing.model.ModelViolation;
-import io.epona.testing.model.DestinationTopologyModel;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +33,8 @@ final class ModelTestHistorySteps {
     }
 
     /** Whether the request took effect; it must have, if all of the history is retained. */
-    private static boolean isDone(ModelTestRunContext run, ModelDestinationName source, long fromMs, ModelTestBrokerResponse result) {
+    private static boolean isDone(
+            ModelTestRunContext run, ModelDestinationName source, long fromMs, ModelTestBrokerResponse result) {
         boolean mayBeGap = !run.model.history().isRetained(source, fromMs);
         run.expect(result.isAccepted() || !mayBeGap, result);
         return result.isAccepted();
@@ -71,7 +72,8 @@ final class ModelTestHistorySteps {
     /** How many messages the broker has added to the subscriptions of a topic, beyond those that the model has. */
     private static long added(ModelTestRunContext run, ModelDestinationName topic) {
         return run.admin.destinations().get(topic).messages()
-                - DestinationTopologyModel.stateOf(run.topology.sourcesOf(topic), Map.of()).messages();
+                - DestinationTopologyModel.stateOf(run.topology.sourcesOf(topic), Map.of())
+                        .messages();
     }
 
     /** Limits and last values would remove messages before {@link #added} has counted them. */
@@ -123,7 +125,9 @@ final class ModelTestHistorySteps {
         long fromMs = point(run);
         ModelDestinationName topic = run.existing(address -> canSubscribe(run, address, fromMs));
         if (topic != null) {
-            subscribe(run, ModelTestConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs));
+            subscribe(
+                    run,
+                    ModelTestConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs));
         }
     }
 

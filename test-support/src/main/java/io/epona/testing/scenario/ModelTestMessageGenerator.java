@@ -1,10 +1,10 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,8 +33,9 @@ final class ModelTestMessageGenerator {
 
     ModelMessage next(SplittableRandom random, ModelDestinationName destination, int fanOut, long nowMs) {
         long delayMs = has(ModelTestFeature.DELAYS, random, 4) ? random.nextInt(6) * 1_000 + 750 : 0;
-        long timeToLiveMs =
-                has(ModelTestFeature.EXPIRY, random, 4) ? delayMs / 1_000 * 1_000 + random.nextInt(1, 6) * 1_000 + 600 : 0;
+        long timeToLiveMs = has(ModelTestFeature.EXPIRY, random, 4)
+                ? delayMs / 1_000 * 1_000 + random.nextInt(1, 6) * 1_000 + 600
+                : 0;
         copies += fanOut;
         return new ModelMessage(
                 "m" + ++count,

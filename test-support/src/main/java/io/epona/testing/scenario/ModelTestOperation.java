@@ -20,8 +20,9 @@ record ModelTestOperation(ModelTestOperationKind kind, long seed) {
             lots.addAll(Collections.nCopies(kind.weight(setup.features()) * random.nextInt(1, 4), kind));
         }
         // Each operation of these takes many times as long.
-        int count =
-                setup.has(ModelTestFeature.FAN_OUT) || setup.has(ModelTestFeature.MAXIMUM_BODIES) ? operationCount / 3 : operationCount;
+        int count = setup.has(ModelTestFeature.FAN_OUT) || setup.has(ModelTestFeature.MAXIMUM_BODIES)
+                ? operationCount / 3
+                : operationCount;
         // Later on, messages that wait mostly keep the log longer than the retention does.
         if (ModelTestOperationKind.OUTGROW_RETENTION.weight(setup.features()) > 0 && random.nextInt(3) > 0) {
             operations.add(new ModelTestOperation(ModelTestOperationKind.OUTGROW_RETENTION, random.nextLong()));

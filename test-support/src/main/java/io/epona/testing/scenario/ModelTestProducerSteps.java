@@ -1,10 +1,10 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelDestination;
 import java.util.ArrayList;
@@ -48,7 +48,8 @@ final class ModelTestProducerSteps {
     }
 
     static ModelSessionId plainSession(ModelTestRunContext run) {
-        return new ModelSessionId(run.random.nextInt(ModelSessionId.CLIENTS), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        return new ModelSessionId(
+                run.random.nextInt(ModelSessionId.CLIENTS), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
     }
 
     static void send(ModelTestRunContext run) {
@@ -110,7 +111,8 @@ final class ModelTestProducerSteps {
 
     /** Null if the seed has no transactions. */
     static ModelSessionId transactedSession(ModelTestRunContext run) {
-        return run.pick(run.sessions().stream().filter(each -> each.mode() != ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+        return run.pick(
+                run.sessions().stream().filter(each -> each.mode() != ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
     }
 
     static void sendInTransaction(ModelTestRunContext run) {

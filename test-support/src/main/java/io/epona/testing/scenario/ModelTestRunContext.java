@@ -1,22 +1,22 @@
 package io.epona.testing.scenario;
 
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestAdminDriver;
 import io.epona.testing.driver.ModelTestBrokerDriver;
-import io.epona.testing.driver.ModelTestClientDriver;
-import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestClientDriver;
 import io.epona.testing.driver.ModelTestFaultDriver;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelTestRestartKind;
-import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.model.BrokerReferenceModel;
+import io.epona.testing.model.DestinationTopologyModel;
 import io.epona.testing.model.InconclusiveModelTestException;
 import io.epona.testing.model.ModelDestination;
 import io.epona.testing.model.ModelMessageCopy;
 import io.epona.testing.model.ModelViolation;
-import io.epona.testing.model.BrokerReferenceModel;
-import io.epona.testing.model.DestinationTopologyModel;
 import io.epona.testing.model.TransactionsModel;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,9 +125,11 @@ final class ModelTestRunContext {
     List<ModelSessionId> sessions() {
         return IntStream.range(0, ModelSessionId.CLIENTS)
                 .boxed()
-                .flatMap(client -> Stream.of(ModelSessionId.Mode.values()).map(mode -> new ModelSessionId(client, mode)))
+                .flatMap(
+                        client -> Stream.of(ModelSessionId.Mode.values()).map(mode -> new ModelSessionId(client, mode)))
                 .filter(session -> session.mode() != ModelSessionId.Mode.XA || has(ModelTestFeature.XA))
-                .filter(session -> session.mode() != ModelSessionId.Mode.TRANSACTED || has(ModelTestFeature.TRANSACTIONS))
+                .filter(session ->
+                        session.mode() != ModelSessionId.Mode.TRANSACTED || has(ModelTestFeature.TRANSACTIONS))
                 .toList();
     }
 

@@ -31,7 +31,10 @@ public final class ModelTestRunner {
      * @param shrinkRuns how many runs may be spent on shortening one that fails
      */
     public ModelTestRunner(
-            Function<ModelTestBrokerSetup, ModelTestBrokerDriver> drivers, Set<ModelTestFeature> supported, int operationCount, int shrinkRuns) {
+            Function<ModelTestBrokerSetup, ModelTestBrokerDriver> drivers,
+            Set<ModelTestFeature> supported,
+            int operationCount,
+            int shrinkRuns) {
         this.drivers = drivers;
         this.supported = supported;
         this.operationCount = operationCount;

@@ -1,9 +1,9 @@
 package io.epona.testing.scenario;
 
+import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelXaBranchDecision;
-import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelMessageCopy;
 import io.epona.testing.model.ModelViolation;
@@ -38,7 +38,8 @@ final class ModelTestSettlementSteps {
     }
 
     /** Whether the transaction can take effect. */
-    private static boolean willSucceed(ModelTestRunContext run, ModelSessionId session, List<ModelMessageCopy> consumed) {
+    private static boolean willSucceed(
+            ModelTestRunContext run, ModelSessionId session, List<ModelMessageCopy> consumed) {
         TransactionsModel transactions = run.model.transactions();
         return !transactions.isDoomed(session) && !transactions.isBlocked(session, consumed);
     }
@@ -69,8 +70,8 @@ final class ModelTestSettlementSteps {
             return;
         }
         String branch = run.clients.branch(session);
-        run.note(
-                "prepare " + branch + " of " + session + " " + ModelTestRunContext.shortened(ModelTestRunContext.deliveries(consumed)));
+        run.note("prepare " + branch + " of " + session + " "
+                + ModelTestRunContext.shortened(ModelTestRunContext.deliveries(consumed)));
         if (end(run, session, consumed, () -> run.clients.prepare(session, ModelTestRunContext.deliveries(consumed)))) {
             run.model.prepare(branch, session, consumed);
         }
@@ -78,7 +79,10 @@ final class ModelTestSettlementSteps {
 
     /** Commits or prepares; whether that has succeeded. If not, the driver has rolled back. */
     private static boolean end(
-            ModelTestRunContext run, ModelSessionId session, List<ModelMessageCopy> consumed, Supplier<ModelTestBrokerResponse> call) {
+            ModelTestRunContext run,
+            ModelSessionId session,
+            List<ModelMessageCopy> consumed,
+            Supplier<ModelTestBrokerResponse> call) {
         if (willSucceed(run, session, consumed)) {
             // A branch that has consumed nothing but volatile messages is empty after a crash.
             boolean isRepeatable = session.mode() != ModelSessionId.Mode.XA || !run.model.hasVolatileState();
@@ -171,8 +175,9 @@ final class ModelTestSettlementSteps {
         boolean isRollback =
                 decision == ModelXaBranchDecision.ROLLBACK || decision == ModelXaBranchDecision.OPERATOR_ROLLBACK;
         // A crash may lose a delivery count, and the non-persistent messages of a prepared branch.
-        boolean isRepeatable =
-                isRollback ? !transactions.hasConsumed(branch) : !ModelTestProducerSteps.isVolatile(transactions.sent(branch));
+        boolean isRepeatable = isRollback
+                ? !transactions.hasConsumed(branch)
+                : !ModelTestProducerSteps.isVolatile(transactions.sent(branch));
         run.expect(true, isRepeatable ? run.crashable(false, call) : call.get());
         transactions.decide(branch, decision);
     }

@@ -1,8 +1,8 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.DestinationTopologyModel;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,15 +26,19 @@ final class RandomDestinationProperties {
     static final int BYTE_UNIT = 8 * 1024;
 
     /** The features to which the order of arrival matters. */
-    static final List<ModelTestFeature> BY_ARRIVAL =
-            List.of(ModelTestFeature.COUNT_LIMITS, ModelTestFeature.BYTE_LIMITS, ModelTestFeature.AGE_LIMITS, ModelTestFeature.LAST_VALUES);
+    static final List<ModelTestFeature> BY_ARRIVAL = List.of(
+            ModelTestFeature.COUNT_LIMITS,
+            ModelTestFeature.BYTE_LIMITS,
+            ModelTestFeature.AGE_LIMITS,
+            ModelTestFeature.LAST_VALUES);
 
     private final Set<ModelTestFeature> features;
     private final SplittableRandom random;
     private final List<ModelDestinationName> queues;
 
     /** @param queues that may be named as dead-letter or expiry queues */
-    RandomDestinationProperties(Set<ModelTestFeature> features, SplittableRandom random, List<ModelDestinationName> queues) {
+    RandomDestinationProperties(
+            Set<ModelTestFeature> features, SplittableRandom random, List<ModelDestinationName> queues) {
         this.features = features;
         this.random = random;
         this.queues = queues;
@@ -87,7 +91,8 @@ final class RandomDestinationProperties {
                 ModelTestFeature.BYTE_LIMITS, () -> limit("maxBytes", random.nextInt(4) * BYTE_UNIT + BYTE_UNIT / 2),
                 ModelTestFeature.AGE_LIMITS, () -> limit("maxAgeMs", random.nextInt(8) * 1_000 + 500),
                 ModelTestFeature.LAST_VALUES, () -> Map.of("lastValueKey", ModelMessageProperties.KEY),
-                ModelTestFeature.PAUSES, () -> Map.of("paused", oneOf("senders", "receivers", "both"), "pauseReason", "test"),
+                ModelTestFeature.PAUSES,
+                        () -> Map.of("paused", oneOf("senders", "receivers", "both"), "pauseReason", "test"),
                 ModelTestFeature.EXCLUSIVE_CONSUMERS, () -> Map.of("exclusive", "true"),
                 ModelTestFeature.HISTORY, this::retention));
         byFeature.keySet().retainAll(features);

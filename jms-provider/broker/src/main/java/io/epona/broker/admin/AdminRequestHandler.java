@@ -180,7 +180,8 @@ public final class AdminRequestHandler implements ClientRequestHandler {
         });
     }
 
-    private void create(BrokerConnection connection, DestinationKind kind, String name) throws RequestRejectedException {
+    private void create(BrokerConnection connection, DestinationKind kind, String name)
+            throws RequestRejectedException {
         DestinationRegistry destinations = state.destinations();
         boolean isNew = kind == DestinationKind.TOPIC
                 ? destinations.findTopic(name) == null
@@ -359,7 +360,8 @@ public final class AdminRequestHandler implements ClientRequestHandler {
         attempt(connection, request, () -> sweep(connection, sweep));
     }
 
-    private void sweep(BrokerConnection connection, BulkMessageOperations.BulkRequest sweep) throws RequestRejectedException {
+    private void sweep(BrokerConnection connection, BulkMessageOperations.BulkRequest sweep)
+            throws RequestRejectedException {
         require(connection, Permission.ADMINISTER, PermissionScope.queue(sweep.queue()));
         if (sweep.target() != null) {
             require(connection, Permission.ADMINISTER, PermissionScope.queue(sweep.target()));

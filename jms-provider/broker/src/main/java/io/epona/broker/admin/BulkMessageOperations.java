@@ -9,8 +9,8 @@ import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.QueueEntryDeadlines;
+import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.recovery.BrokerState;
@@ -20,8 +20,8 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ResponseSender;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.EncodedMessageCopier;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.RequeueRecordEncoder;
 import io.epona.broker.store.RequeuedMessages;
 import io.epona.broker.users.PermissionScope;
@@ -244,7 +244,8 @@ final class BulkMessageOperations {
     /** The queue may have been deleted while the request waited. */
     private static void requireStillThere(MessageQueue queue) throws RequestRejectedException {
         if (queue.isDiscarded()) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + queue.name());
+            throw new RequestRejectedException(
+                    ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + queue.name());
         }
     }
 

@@ -10,10 +10,10 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 
@@ -113,7 +113,8 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         } catch (JournalFailedException e) {
             history.close();
             end();
-            reject(new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "replay is incomplete: cause=" + e.getMessage()));
+            reject(new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "replay is incomplete: cause=" + e.getMessage()));
             return;
         }
         taskCount++;
@@ -133,7 +134,8 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
     private SendDestination requireTarget() throws RequestRejectedException {
         replays.requireSource(request);
         if (dependencies.state().destinations().findQueue(request.target()) == null) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + request.target());
+            throw new RequestRejectedException(
+                    ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + request.target());
         } else if (dependencies.throttle().isDiskFull()
                 || !dependencies.throttle().hasRoomFor(TASK_LENGTH)) {
             throw new RequestRejectedException(

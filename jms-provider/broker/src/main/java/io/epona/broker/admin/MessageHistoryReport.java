@@ -39,7 +39,8 @@ final class MessageHistoryReport implements Report {
     private final EncodedMessage encoded = new EncodedMessage();
 
     /** @param isDurable whether there is a log on disk */
-    MessageHistoryReport(SentMessageRouter publisher, IndexedJournal log, MessageHistoryMetadata history, boolean isDurable) {
+    MessageHistoryReport(
+            SentMessageRouter publisher, IndexedJournal log, MessageHistoryMetadata history, boolean isDurable) {
         this.history = history;
         this.publisher = publisher;
         this.log = log;

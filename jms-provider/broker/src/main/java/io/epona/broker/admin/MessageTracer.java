@@ -10,11 +10,11 @@ import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.index.MessageIndexQuery;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.index.IndexedJournalScan;
-import io.epona.broker.index.JournalReaderPins;
 import io.epona.broker.index.JournalReadBudget;
+import io.epona.broker.index.JournalReaderPins;
+import io.epona.broker.index.MessageIndexQuery;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
@@ -72,7 +72,8 @@ final class MessageTracer {
     /** @param scope whose permissions apply; null if the row names no destination */
     private record Row(long timeMs, String event, PermissionScope scope, String destination, String detail) {}
 
-    MessageTracer(IndexedJournal log, DestinationRegistry destinations, DeliveryScheduler deliveries, String messageId) {
+    MessageTracer(
+            IndexedJournal log, DestinationRegistry destinations, DeliveryScheduler deliveries, String messageId) {
         this.log = log;
         this.destinations = destinations;
         this.deliveries = deliveries;

@@ -62,7 +62,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
     };
 
     /** @param isDurable whether there is a log on disk */
-    public ReplayRequestHandler(ReplayDependencies dependencies, IndexedJournal log, boolean isDurable, EpochClock clock) {
+    public ReplayRequestHandler(
+            ReplayDependencies dependencies, IndexedJournal log, boolean isDurable, EpochClock clock) {
         this.dependencies = dependencies;
         this.log = log;
         this.isDurable = isDurable;
@@ -146,7 +147,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
         return true;
     }
 
-    private MessageSelector validate(BrokerConnection connection, ReplayParameters wanted) throws RequestRejectedException {
+    private MessageSelector validate(BrokerConnection connection, ReplayParameters wanted)
+            throws RequestRejectedException {
         connection.permissions().require(Permission.ADMINISTER, wanted.source());
         connection.permissions().require(Permission.ADMINISTER, PermissionScope.queue(wanted.target()));
         MessageSelector selector = SelectorTextParser.parse(wanted.selector());
@@ -171,7 +173,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
                 ? dependencies.state().destinations().findTopic(name) != null
                 : dependencies.state().destinations().findQueue(name) != null;
         if (!isKnown) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + wanted.source());
+            throw new RequestRejectedException(
+                    ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + wanted.source());
         }
         if (dependencies.state().destinations().findQueue(wanted.target()) == null) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + wanted.target());
@@ -183,7 +186,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
         return replay != 0 && producers.lastSequence(replay) != 0 && producers.lastSequence(endOf(replay)) != 0;
     }
 
-    private void begin(BrokerConnection connection, ReplayParameters wanted, MessageSelector selector, ResumableReplayName name)
+    private void begin(
+            BrokerConnection connection, ReplayParameters wanted, MessageSelector selector, ResumableReplayName name)
             throws RequestRejectedException {
         long nowMs = clock.time();
         if (!isDurable) {
@@ -235,7 +239,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
         return Instant.ofEpochMilli(timeMs).toString();
     }
 
-    private MessageHistoryReader open(ReplayParameters wanted, MessageSelector selector, long after) throws RequestRejectedException {
+    private MessageHistoryReader open(ReplayParameters wanted, MessageSelector selector, long after)
+            throws RequestRejectedException {
         SendDestination source = dependencies
                 .state()
                 .destinations()
@@ -255,7 +260,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
                         .history()
                         .deletedUpTo(isOfQueue(wanted), wanted.source().name())
                 > wanted.replay()) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + wanted.source());
+            throw new RequestRejectedException(
+                    ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + wanted.source());
         }
     }
 
@@ -298,7 +304,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
             former.supersede();
         }
         if (steps.size() >= LIMIT) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
         }
         producers.abandon(wanted.replay(), clock.time());
         producers.abandon(endOf(wanted.replay()), clock.time());
@@ -317,7 +324,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
             return;
         }
         requireSource(wanted);
-        MessageHistoryReader history = place != null && place.isFor(wanted) ? place.past() : open(wanted, selector, after);
+        MessageHistoryReader history =
+                place != null && place.isFor(wanted) ? place.past() : open(wanted, selector, after);
         HistoryReplayStep step = new HistoryReplayStep(dependencies, this, connection, wanted, history, last);
         steps.put(wanted.replay(), step);
         step.schedule();

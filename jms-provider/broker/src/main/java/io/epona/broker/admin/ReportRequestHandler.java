@@ -8,8 +8,8 @@ import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.schedule.CronScheduler;
@@ -65,7 +65,8 @@ public final class ReportRequestHandler implements ClientRequestHandler {
         boolean isDurable = settings.isDurable();
         byName.put(
                 "status",
-                new BrokerStatusReport(state, deliveries, subjects.throttle(), settings, connections, log.journal(), clock));
+                new BrokerStatusReport(
+                        state, deliveries, subjects.throttle(), settings, connections, log.journal(), clock));
         byName.put("cluster", new ClusterReport(leadership::view));
         byName.put("syncs", new FsyncLatencyReport(log.journal()));
         byName.put("stages", new MessageStageLatencyReport(deliveries.stages()));

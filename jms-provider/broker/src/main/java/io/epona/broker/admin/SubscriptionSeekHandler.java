@@ -1,13 +1,13 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.catchup.JournalMessageScanner;
+import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.inbound.ClientRequestHandler;
-import io.epona.broker.index.MessageIndexQuery;
 import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.index.MessageIndexQuery;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.recovery.BrokerState;

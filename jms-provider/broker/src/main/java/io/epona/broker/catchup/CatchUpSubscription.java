@@ -6,9 +6,9 @@ import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.journal.JournalFailedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +69,10 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private int count;
 
     CatchUpSubscription(
-            SubscriptionCatchUpCoordinator owner, MessageQueue queue, SubscriptionDefinition terms, MessageHistoryReader history) {
+            SubscriptionCatchUpCoordinator owner,
+            MessageQueue queue,
+            SubscriptionDefinition terms,
+            MessageHistoryReader history) {
         this.owner = owner;
         this.othersNs = owner.loop().nanoTime() - OTHERS_NS;
         this.queue = queue;

@@ -6,16 +6,16 @@ import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.history.MessageHistoryMetadata;
-import io.epona.broker.index.MessageIndexQuery;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.index.IndexedJournalScan;
-import io.epona.broker.index.JournalReaderPins;
 import io.epona.broker.index.JournalReadBudget;
+import io.epona.broker.index.JournalReaderPins;
+import io.epona.broker.index.MessageIndexQuery;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
-import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalSegment;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -83,7 +83,8 @@ public final class JournalMessageScanner {
      *
      * @param query an index query for the wanted messages, though others may be returned too; null for all
      */
-    public JournalMessageScanner(IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query) {
+    public JournalMessageScanner(
+            IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query) {
         this(log, history, after, query, ANY_DESTINATION);
     }
 

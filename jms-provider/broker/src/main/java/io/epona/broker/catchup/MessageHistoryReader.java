@@ -36,7 +36,11 @@ public final class MessageHistoryReader {
      *     from there
      */
     public MessageHistoryReader(
-            IndexedJournal log, MessageHistoryMetadata history, SendDestination source, MessageSelector selector, long after) {
+            IndexedJournal log,
+            MessageHistoryMetadata history,
+            SendDestination source,
+            MessageSelector selector,
+            long after) {
         this.log = log;
         this.history = history;
         this.source = source;

@@ -124,7 +124,8 @@ public final class SubscriptionCatchUpCoordinator {
      * @return null if it starts with live messages
      * @throws RequestRejectedException as {@link #locate}
      */
-    public MessageHistoryReader openHistory(Topic topic, MessageSelector selector, long from) throws RequestRejectedException {
+    public MessageHistoryReader openHistory(Topic topic, MessageSelector selector, long from)
+            throws RequestRejectedException {
         return from == Beginning.NOW ? null : open(topic, selector, locate(topic, from));
     }
 
@@ -201,7 +202,8 @@ public final class SubscriptionCatchUpCoordinator {
      */
     public void seek(DurableSubscription subscription, long after, boolean mayGoForwards, Consumer<String> onDone) {
         MessageQueue queue = subscription.queue();
-        MessageHistoryReader reader = open(subscription.topic(), subscription.terms().selector(), after);
+        MessageHistoryReader reader =
+                open(subscription.topic(), subscription.terms().selector(), after);
         // One record group: after a crash either the previous operation continues, or this seek does.
         state.effects().joinNext(() -> {
             if (seeks.containsKey(queue)) {

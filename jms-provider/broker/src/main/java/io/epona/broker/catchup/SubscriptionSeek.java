@@ -2,9 +2,9 @@ package io.epona.broker.catchup;
 
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueIterator;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueScanBudget;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -49,7 +49,11 @@ final class SubscriptionSeek {
     private boolean isOver;
     private String gap;
 
-    SubscriptionSeek(SubscriptionCatchUpCoordinator owner, DeliveryScheduler deliveries, MessageQueue queue, MessageHistoryReader reader) {
+    SubscriptionSeek(
+            SubscriptionCatchUpCoordinator owner,
+            DeliveryScheduler deliveries,
+            MessageQueue queue,
+            MessageHistoryReader reader) {
         this.owner = owner;
         this.state = owner.state();
         this.deliveries = deliveries;

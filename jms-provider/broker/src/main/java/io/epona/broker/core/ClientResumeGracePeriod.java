@@ -2,10 +2,10 @@ package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.BrokerSessionDependencies;
+import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.JournalEffectWriter;
 import java.util.ArrayDeque;

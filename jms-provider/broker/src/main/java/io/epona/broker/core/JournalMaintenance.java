@@ -3,8 +3,8 @@ package io.epona.broker.core;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.recovery.BrokerStateCheckpointer;
 import io.epona.broker.recovery.JournalCompactor;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
 
 /** Indexes, compacts and checkpoints the journal, a bounded amount in each duty cycle. Event loop only. */
 final class JournalMaintenance {

@@ -1,7 +1,7 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.runtime.BrokerEventLoop;

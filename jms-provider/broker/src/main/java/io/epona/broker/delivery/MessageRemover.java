@@ -3,9 +3,9 @@ package io.epona.broker.delivery;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournalReferenceCounts;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 

@@ -1,12 +1,15 @@
 package io.epona.broker.delivery;
 
-import io.epona.broker.store.PendingCorruptionReports;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.broker.store.PendingCorruptionReports;
 
 /**
  * The broker's message storage: the journal's writer and reference counts, the in-memory store, and corruption reports.
  */
 public record MessageStorage(
-        JournalEffectWriter effects, JournalReferenceCounts references, InMemoryMessageStore memory, PendingCorruptionReports damage) {}
+        JournalEffectWriter effects,
+        JournalReferenceCounts references,
+        InMemoryMessageStore memory,
+        PendingCorruptionReports damage) {}

@@ -4,10 +4,10 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.store.BrokerGeneratedMessageEncoder;
-import io.epona.broker.store.PendingCorruptionReports;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -136,9 +136,10 @@ public final class QueuedMessageReader {
         }
         // The message is the last part of the record body, after its length field.
         int messageLength = chunk.length(index);
-        content.wrap(
-                Arrays.copyOf(journal.readUnchecked(position, JournalRecordFormat.HEADER_LENGTH), JournalRecordFormat.HEADER_LENGTH));
-        long start = (long) JournalRecordFormat.HEADER_LENGTH + JournalRecordFormat.bodyLength(content, 0) - messageLength;
+        content.wrap(Arrays.copyOf(
+                journal.readUnchecked(position, JournalRecordFormat.HEADER_LENGTH), JournalRecordFormat.HEADER_LENGTH));
+        long start =
+                (long) JournalRecordFormat.HEADER_LENGTH + JournalRecordFormat.bodyLength(content, 0) - messageLength;
         if (start > JournalRecordFormat.HEADER_LENGTH && start < MAX_RECORD_OVERHEAD) {
             byte[] bytes = journal.readUnchecked(position, (int) start + messageLength);
             content.wrap(bytes);

@@ -1,8 +1,8 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.settings.DestinationLimits;
 import java.util.concurrent.TimeUnit;

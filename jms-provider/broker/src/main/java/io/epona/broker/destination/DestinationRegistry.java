@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
@@ -130,7 +130,8 @@ public final class DestinationRegistry {
         return queue;
     }
 
-    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer requester) throws RequestRejectedException {
+    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer requester)
+            throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (!isAutoCreated) {
             String kind = isQueue ? "queue" : "topic";
@@ -142,7 +143,8 @@ public final class DestinationRegistry {
         requester.checkCreation(name, isQueue);
     }
 
-    public SendDestination target(String name, boolean isQueue, DestinationAuthorizer requester) throws RequestRejectedException {
+    public SendDestination target(String name, boolean isQueue, DestinationAuthorizer requester)
+            throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, isQueue).target();
         }

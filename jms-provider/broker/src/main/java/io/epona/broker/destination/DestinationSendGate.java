@@ -30,7 +30,10 @@ public final class DestinationSendGate {
     private boolean isRetired;
 
     DestinationSendGate(
-            SendDestinationRegistry targets, SendDestination target, DestinationLimits limits, DestinationProperties properties) {
+            SendDestinationRegistry targets,
+            SendDestination target,
+            DestinationLimits limits,
+            DestinationProperties properties) {
         this.targets = targets;
         this.target = target;
         this.limits = limits;
@@ -42,7 +45,8 @@ public final class DestinationSendGate {
      *
      * @param isConsumed whether the transaction also consumes from a queue. It then frees room there and need not wait
      */
-    public static DestinationSendGate firstClosed(Iterable<SendDestination> targets, Predicate<MessageQueue> isConsumed) {
+    public static DestinationSendGate firstClosed(
+            Iterable<SendDestination> targets, Predicate<MessageQueue> isConsumed) {
         for (SendDestination target : targets) {
             DestinationSendGate intake = target.sendGate();
             if (intake != null

@@ -53,7 +53,8 @@ public final class SendDestination {
 
     /** A topic's messages go to the matching subscriptions that exist at the time of the send. */
     static SendDestination of(Topic topic) {
-        return new SendDestination(topic.number(), topic.name(), false, topic.subscriptions(), topic.admissions(), topic);
+        return new SendDestination(
+                topic.number(), topic.name(), false, topic.subscriptions(), topic.admissions(), topic);
     }
 
     /** Counts messages sent to a topic. Queues count their own. */
@@ -148,7 +149,8 @@ public final class SendDestination {
      * @param sender null if the broker itself sends it
      * @param scratch a scratch list for the result
      */
-    public List<MessageQueue> selected(StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
+    public List<MessageQueue> selected(
+            StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
         if (admissions.isEmpty()) {
             return queues;
         }

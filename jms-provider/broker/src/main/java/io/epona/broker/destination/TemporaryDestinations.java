@@ -89,7 +89,8 @@ public final class TemporaryDestinations {
     }
 
     /** Rejects any client but the owner of a temporary destination. Other destinations have no owner. */
-    public void checkOwner(SendingConnectionIdentity client, String name, boolean isQueue) throws RequestRejectedException {
+    public void checkOwner(SendingConnectionIdentity client, String name, boolean isQueue)
+            throws RequestRejectedException {
         if (isTemporary(name)) {
             OwnedTemporaryDestination known = find(name, isQueue);
             if (known == null || known.owner() != client) {

@@ -5,8 +5,8 @@ import io.epona.broker.effects.HistoryDeletedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
 import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.HistoryRecordEncoder;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournaledState;
 import io.epona.journal.Journal;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -217,8 +217,8 @@ public final class MessageHistoryMetadata implements JournaledState {
         }
         deletions.forEach((name, last) ->
                 statements.add(to -> new HistoryRecordEncoder(to).deleted(name.isQueue(), name.text(), last, true)));
-        commits.forEach((transaction, commit) -> statements.add(to ->
-                new HistoryRecordEncoder(to).committed(transaction, commit.lastMessage(), commit.destinations(), true)));
+        commits.forEach((transaction, commit) -> statements.add(to -> new HistoryRecordEncoder(to)
+                .committed(transaction, commit.lastMessage(), commit.destinations(), true)));
         return statements;
     }
 

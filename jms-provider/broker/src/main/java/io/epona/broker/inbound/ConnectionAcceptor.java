@@ -1,9 +1,9 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.session.BrokerSessionDependencies;
+import io.epona.broker.session.ConnectionRegistry;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import java.security.SecureRandom;
@@ -27,7 +27,8 @@ public final class ConnectionAcceptor {
         this.service = service;
         this.connections = connections;
         this.requests = requests;
-        this.nextSends = new DestinationCpuPrefetcher(service.state().destinations().targets());
+        this.nextSends =
+                new DestinationCpuPrefetcher(service.state().destinations().targets());
     }
 
     BrokerSessionDependencies service() {

@@ -58,7 +58,8 @@ final class JournalSegmentIndex implements Closeable {
      * @param records the segment that the index must belong to; null if that was already checked
      * @throws IOException also if there is no usable index
      */
-    static JournalSegmentIndex open(StorageDirectory disk, String segmentFile, SegmentRecords records) throws IOException {
+    static JournalSegmentIndex open(StorageDirectory disk, String segmentFile, SegmentRecords records)
+            throws IOException {
         JournalSegmentIndex index = new JournalSegmentIndex(disk.openToRead(fileName(segmentFile)));
         boolean isWhole = false;
         try {

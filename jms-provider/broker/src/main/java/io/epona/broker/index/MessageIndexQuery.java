@@ -1,8 +1,8 @@
 package io.epona.broker.index;
 
-import io.epona.broker.selector.SelectorEqualityCondition;
 import io.epona.broker.selector.IndexedFieldHashes;
 import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.selector.SelectorEqualityCondition;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,8 +39,8 @@ public final class MessageIndexQuery {
     static MessageIndexQuery of(MessageSelector selector, List<String> properties) {
         List<Clause> clauses = new ArrayList<>();
         if (selector != null) {
-            for (List<SelectorEqualityCondition> need :
-                    selector.requiredEqualities(field -> IndexedFieldHashes.isId(field) || properties.contains(field))) {
+            for (List<SelectorEqualityCondition> need : selector.requiredEqualities(
+                    field -> IndexedFieldHashes.isId(field) || properties.contains(field))) {
                 Clause clause = clause(need);
                 if (clause != null) {
                     clauses.add(clause);

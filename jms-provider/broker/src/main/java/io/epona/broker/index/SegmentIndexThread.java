@@ -61,7 +61,8 @@ final class SegmentIndexThread implements Closeable {
                 IOException last = null;
                 for (SegmentRecords segment : segments) {
                     String name = segment.segment().file();
-                    IOException cause = files.remove(JournalSegmentIndex.fileName(name)) ? listIndexes(segment, found) : null;
+                    IOException cause =
+                            files.remove(JournalSegmentIndex.fileName(name)) ? listIndexes(segment, found) : null;
                     last = cause == null ? last : cause;
                     unusableCount += cause == null ? 0 : 1;
                 }
@@ -80,7 +81,8 @@ final class SegmentIndexThread implements Closeable {
 
     /** Returns why the index of a segment cannot be used; null if it can. */
     private IOException listIndexes(SegmentRecords segment, Map<JournalSegment, List<String>> found) {
-        try (JournalSegmentIndex index = JournalSegmentIndex.open(disk, segment.segment().file(), segment)) {
+        try (JournalSegmentIndex index =
+                JournalSegmentIndex.open(disk, segment.segment().file(), segment)) {
             found.put(segment.segment(), index.properties());
             return null;
         } catch (IOException e) {
@@ -90,8 +92,8 @@ final class SegmentIndexThread implements Closeable {
 
     /** Deletes the indexes of segments. */
     void delete(List<String> segmentFiles) {
-        execute(() ->
-                deleteAll(segmentFiles.stream().map(JournalSegmentIndex::fileName).toList()));
+        execute(() -> deleteAll(
+                segmentFiles.stream().map(JournalSegmentIndex::fileName).toList()));
     }
 
     /** Deletes the index of a segment on the calling thread, after {@link #close}. Blocks. */

@@ -1,7 +1,7 @@
 package io.epona.broker.index;
 
-import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.shaded.org.agrona.collections.IntArrayList;

@@ -36,7 +36,11 @@ public final class JournalCorruptionScanner {
 
     /** @param bytesPerSecond positive */
     public JournalCorruptionScanner(
-            Journal journal, PendingCorruptionReports reports, BrokerEventLoop loop, EpochClock clock, long bytesPerSecond) {
+            Journal journal,
+            PendingCorruptionReports reports,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            long bytesPerSecond) {
         this.journal = journal;
         this.reports = reports;
         this.loop = loop;

@@ -33,7 +33,8 @@ final class BlockingJournalWriter implements AutoCloseable {
      *
      * @param onRecovered receives every existing record
      */
-    static BlockingJournalWriter open(JournalConfig config, RecoveredRecordHandler onRecovered) throws JournalOpenException {
+    static BlockingJournalWriter open(JournalConfig config, RecoveredRecordHandler onRecovered)
+            throws JournalOpenException {
         return new BlockingJournalWriter(config, config.level(), onRecovered);
     }
 

@@ -2,8 +2,8 @@ package io.epona.broker.offline;
 
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalDamagedRange;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,8 @@ public final class DamageTolerantJournal implements Closeable {
     private final Path directory;
     private final DamagedJournalAssembler staging;
 
-    private DamageTolerantJournal(ReadOnlyJournalInspector inspection, Path directory, DamagedJournalAssembler staging) {
+    private DamageTolerantJournal(
+            ReadOnlyJournalInspector inspection, Path directory, DamagedJournalAssembler staging) {
         this.inspection = inspection;
         this.directory = directory;
         this.staging = staging;

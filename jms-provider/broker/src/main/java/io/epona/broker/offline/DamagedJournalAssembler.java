@@ -219,7 +219,8 @@ public final class DamagedJournalAssembler {
         if (isPreviousMissing) {
             return base;
         }
-        try (RawJournalSegmentReader previous = RawJournalSegmentReader.open(staging.resolve(name(previousBase)), previousBase)) {
+        try (RawJournalSegmentReader previous =
+                RawJournalSegmentReader.open(staging.resolve(name(previousBase)), previousBase)) {
             return previous.recordsEnd(journalId);
         }
     }

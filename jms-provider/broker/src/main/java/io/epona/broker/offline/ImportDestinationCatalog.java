@@ -1,9 +1,9 @@
 package io.epona.broker.offline;
 
-import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.inspect.JournalEffectDescriber;
-import io.epona.journal.RecoveredRecordHandler;
+import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.RecoveredRecordHandler;
 import java.util.HashMap;
 import java.util.Map;
 

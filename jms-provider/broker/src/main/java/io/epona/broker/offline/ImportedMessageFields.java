@@ -89,7 +89,8 @@ final class ImportedMessageFields {
         accessed.add(name);
         Object value = fields.get(name);
         if (value != null && !type.isInstance(value)) {
-            throw new InvalidImportMessageException("field has the wrong type: field=" + name + " expected=" + expected);
+            throw new InvalidImportMessageException(
+                    "field has the wrong type: field=" + name + " expected=" + expected);
         }
         return type.cast(value);
     }

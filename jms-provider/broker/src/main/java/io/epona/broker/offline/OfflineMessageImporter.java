@@ -113,8 +113,8 @@ public final class OfflineMessageImporter implements AutoCloseable {
                     target.name(),
                     target.selector()));
         } else if (topic == null || topic != subscription.topic()) {
-            throw new InvalidImportMessageException("durable subscription belongs to another topic: clientId=" + target.clientId()
-                    + " name=" + target.name() + " topic=" + topicName);
+            throw new InvalidImportMessageException("durable subscription belongs to another topic: clientId="
+                    + target.clientId() + " name=" + target.name() + " topic=" + topicName);
         }
         return subscription.queue();
     }

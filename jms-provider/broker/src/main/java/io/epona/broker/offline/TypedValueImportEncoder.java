@@ -39,7 +39,8 @@ final class TypedValueImportEncoder {
 
     private void add(String field, String name, Object value) throws InvalidImportMessageException {
         if (!(value instanceof Map<?, ?> map) || map.size() != 1) {
-            throw new InvalidImportMessageException("value must be an object that maps its type to the value: field=" + field);
+            throw new InvalidImportMessageException(
+                    "value must be an object that maps its type to the value: field=" + field);
         }
         Map.Entry<?, ?> typed = map.entrySet().iterator().next();
         try {
@@ -51,11 +52,13 @@ final class TypedValueImportEncoder {
                     + ValuesEncoder.EntriesEncoder.contentHeaderLength()
                     + entry.content().length;
         } catch (ClassCastException | NullPointerException | ArithmeticException | NumberFormatException e) {
-            throw new InvalidImportMessageException("value does not match its type: field=" + field + " type=" + typed.getKey());
+            throw new InvalidImportMessageException(
+                    "value does not match its type: field=" + field + " type=" + typed.getKey());
         }
     }
 
-    private static Entry entry(String field, String name, String type, Object value) throws InvalidImportMessageException {
+    private static Entry entry(String field, String name, String type, Object value)
+            throws InvalidImportMessageException {
         byte[] encodedName = MessageImportEncoder.shortText(field, name);
         return switch (type) {
             case "null" -> new Entry(encodedName, ValueKind.NOTHING, 0, NOTHING);
@@ -76,7 +79,8 @@ final class TypedValueImportEncoder {
             case "string" -> new Entry(encodedName, ValueKind.TEXT, 0, Utf8.encode((String) value));
             case "bytes" ->
                 new Entry(encodedName, ValueKind.BYTES, 0, ImportedMessageFields.decode(field, (String) value));
-            default -> throw new InvalidImportMessageException("value type is unknown: field=" + field + " type=" + type);
+            default ->
+                throw new InvalidImportMessageException("value type is unknown: field=" + field + " type=" + type);
         };
     }
 
@@ -96,8 +100,8 @@ final class TypedValueImportEncoder {
 
     private byte[] encode(String field) throws InvalidImportMessageException {
         if (entries.size() > Protocol.MAX_GROUP_COUNT) {
-            throw new InvalidImportMessageException("field has too many values: field=" + field + " count=" + entries.size()
-                    + " limit=" + Protocol.MAX_GROUP_COUNT);
+            throw new InvalidImportMessageException("field has too many values: field=" + field + " count="
+                    + entries.size() + " limit=" + Protocol.MAX_GROUP_COUNT);
         }
         byte[] bytes = new byte[length];
         NioBuffer buffer = new NioBuffer();

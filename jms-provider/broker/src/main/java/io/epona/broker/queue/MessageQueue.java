@@ -48,7 +48,11 @@ public final class MessageQueue {
      * @param deadlines where its chunks wait until {@link QueueEntryDeadlines#onDeadline} is due
      */
     public MessageQueue(
-            int number, QueueName name, boolean isDurable, Consumer<MessageQueue> onWork, QueueChunkDeadlineHeap deadlines) {
+            int number,
+            QueueName name,
+            boolean isDurable,
+            Consumer<MessageQueue> onWork,
+            QueueChunkDeadlineHeap deadlines) {
         this.number = number;
         this.name = name;
         this.isDurable = isDurable;

@@ -27,7 +27,8 @@ public final class BrokerConsistencyCheck {
      * @param clients adds the references that connections hold
      */
     public List<String> run(Consumer<ReferenceCountCheck> clients) {
-        ReferenceCountCheck audit = new ReferenceCountCheck(journal, state.stores().memory());
+        ReferenceCountCheck audit =
+                new ReferenceCountCheck(journal, state.stores().memory());
         try {
             addDestinations(audit);
             state.branches().audit(audit);

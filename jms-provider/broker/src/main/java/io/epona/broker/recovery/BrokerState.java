@@ -1,21 +1,21 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.delivery.MessageStorage;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.history.MessageHistoryMetadata;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.schedule.CronScheduleRegistry;
-import io.epona.broker.store.PendingCorruptionReports;
-import io.epona.broker.store.JournalEffectWriter;
-import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.JournaledState;
-import io.epona.broker.store.JournalReferenceCounts;
 import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.broker.store.JournaledState;
+import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.broker.transaction.LargeTransactionStore;
 import io.epona.broker.transaction.XaBranchStore;
 import io.epona.journal.Journal;
@@ -55,7 +55,8 @@ public record BrokerState(
                 new DestinationRegistry(effects, onWork, deadlines, policies, targets, isAutoCreated);
         SentMessageRouter publisher =
                 new SentMessageRouter(destinations, effects, memory, references, settings.isDurable(), clock);
-        MessageHistoryMetadata history = new MessageHistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
+        MessageHistoryMetadata history =
+                new MessageHistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
                 new MessageStorage(effects, references, memory, new PendingCorruptionReports()),

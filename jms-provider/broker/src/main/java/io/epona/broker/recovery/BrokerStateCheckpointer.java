@@ -62,7 +62,8 @@ public final class BrokerStateCheckpointer {
     private boolean isCommitted;
     private boolean isRequested;
 
-    public BrokerStateCheckpointer(Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
+    public BrokerStateCheckpointer(
+            Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
         this.journal = journal;
         this.state = state;
         this.recorded = recorded;

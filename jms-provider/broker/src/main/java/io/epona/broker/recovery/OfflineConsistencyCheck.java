@@ -1,18 +1,18 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.destination.DestinationPolicyResolver;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
 import io.epona.journal.JournalCorruptException;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalRecoveryHandler;
+import io.epona.journal.JournalSegment;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.protocol.Durability;
 import java.io.IOException;
 import java.nio.file.Path;

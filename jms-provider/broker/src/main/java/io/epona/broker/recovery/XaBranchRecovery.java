@@ -9,12 +9,12 @@ import io.epona.broker.effects.BranchPendingDecoder;
 import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.XaBranch;
 import io.epona.broker.transaction.XaBranchStore;
@@ -161,7 +161,8 @@ public final class XaBranchRecovery {
     }
 
     private static SendingConnectionIdentity senderOf(XaBranch branch) {
-        return new SendingConnectionIdentity(branch.origin().connection(), branch.origin().clientId());
+        return new SendingConnectionIdentity(
+                branch.origin().connection(), branch.origin().clientId());
     }
 
     private static byte[] globalId(BranchPreparedDecoder effect) {

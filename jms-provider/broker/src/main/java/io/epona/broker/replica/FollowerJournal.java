@@ -70,13 +70,15 @@ final class FollowerJournal {
      */
     void requireCommitted() {
         if (progress.isCheckpointForeign()) {
-            throw new NodeResyncRequiredException(NodeResyncReason.DIVERGED, "journal was last used by a single broker");
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED, "journal was last used by a single broker");
         }
         tail.requireEmpty();
     }
 
     /** Checks that a batch continues this journal, and moves to its first effect. */
-    private LastCommittedJournalBatch follow(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
+    private LastCommittedJournalBatch follow(
+            Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (!tail.isEmpty()) {
             batch.wrap(buffer, offset, length);
             tail.match(batch);

@@ -130,8 +130,8 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         for (Throwable cause = brokerFailure; cause != null; cause = cause.getCause()) {
             if (cause instanceof JournalCorruptException
                     || cause instanceof JournalFailedException failed && failed.isDamage()) {
-                boolean isPossible =
-                        consensus.resync(new NodeResyncRequiredException(NodeResyncReason.JOURNAL_DAMAGED, cause.getMessage()));
+                boolean isPossible = consensus.resync(
+                        new NodeResyncRequiredException(NodeResyncReason.JOURNAL_DAMAGED, cause.getMessage()));
                 if (isPossible) {
                     onLeft();
                 }

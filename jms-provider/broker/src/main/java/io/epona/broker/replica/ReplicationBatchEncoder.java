@@ -70,8 +70,14 @@ final class ReplicationBatchEncoder {
         if (clusterId == 0) {
             return new Content(bytes, null);
         }
-        ReplicationBatchHeader link = new ReplicationBatchHeader(clusterId, previousHash, ReplicationBatchHeader.checksum(batch, recordsOffset));
-        putPrefix(batch, HEADER_LENGTH, ReplicationBatchHeader.TYPE | ENDS_GROUP, ReplicationBatchHeader.SINCE_VERSION, ReplicationBatchHeader.LENGTH);
+        ReplicationBatchHeader link = new ReplicationBatchHeader(
+                clusterId, previousHash, ReplicationBatchHeader.checksum(batch, recordsOffset));
+        putPrefix(
+                batch,
+                HEADER_LENGTH,
+                ReplicationBatchHeader.TYPE | ENDS_GROUP,
+                ReplicationBatchHeader.SINCE_VERSION,
+                ReplicationBatchHeader.LENGTH);
         link.write(batch, HEADER_LENGTH + PREFIX_LENGTH);
         return new Content(bytes, link);
     }

@@ -26,7 +26,8 @@ final class ReplicationBatchReader {
         }
         ReplicationBatchHeader link = ReplicationBatchHeader.read(batch, offset());
         if (link.checksum() != ReplicationBatchHeader.checksum(batch, next)) {
-            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_STATE_LOST, "batch in the Raft log fails its checksum");
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_STATE_LOST, "batch in the Raft log fails its checksum");
         }
         return link;
     }

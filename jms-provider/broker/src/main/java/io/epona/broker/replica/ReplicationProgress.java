@@ -8,9 +8,9 @@ import io.epona.journal.CheckpointBlock;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.JournalCorruptException;
-import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalRecoveryHandler;
+import io.epona.journal.JournalSegment;
 
 /**
  * Tracks how far a node's journal has applied the Raft log. During recovery it consumes the replication records and

@@ -1,9 +1,9 @@
 package io.epona.broker.replica;
 
 import io.epona.broker.inspect.RawJournalSegmentReader;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.ReadOnlyJournalInspector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

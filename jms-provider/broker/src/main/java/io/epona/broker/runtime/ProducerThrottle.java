@@ -1,7 +1,7 @@
 package io.epona.broker.runtime;
 
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import java.util.LinkedHashSet;
@@ -35,7 +35,8 @@ public final class ProducerThrottle {
     private final HeapBudget heap;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
-    public ProducerThrottle(Journal journal, InMemoryMessageStore memory, BrokerCoreSettings settings, EpochClock clock) {
+    public ProducerThrottle(
+            Journal journal, InMemoryMessageStore memory, BrokerCoreSettings settings, EpochClock clock) {
         this.journal = journal;
         this.memory = memory;
         this.canSpill = settings.isDurable();

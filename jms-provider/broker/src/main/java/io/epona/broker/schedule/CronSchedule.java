@@ -25,9 +25,13 @@ public record CronSchedule(
 
     /** The schedule's charge against the heap budget. */
     public long heapBytes() {
-        long bytes = ObjectSizeEstimates.SCHEDULE + ObjectSizeEstimates.ofName(name + destination) + (long) Character.BYTES * body.length();
+        long bytes = ObjectSizeEstimates.SCHEDULE
+                + ObjectSizeEstimates.ofName(name + destination)
+                + (long) Character.BYTES * body.length();
         for (Map.Entry<String, String> property : properties.entrySet()) {
-            bytes += ObjectSizeEstimates.ENTRY + ObjectSizeEstimates.ofName(property.getKey()) + ObjectSizeEstimates.ofName(property.getValue());
+            bytes += ObjectSizeEstimates.ENTRY
+                    + ObjectSizeEstimates.ofName(property.getKey())
+                    + ObjectSizeEstimates.ofName(property.getValue());
         }
         return bytes;
     }

@@ -11,10 +11,10 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.BrokerGeneratedMessageEncoder;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;
 import java.util.HashMap;
@@ -229,7 +229,8 @@ public final class CronScheduler {
                 schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
     }
 
-    private void send(CronSchedule schedule, SendDestination target, long dueMs, long nowMs) throws RequestRejectedException {
+    private void send(CronSchedule schedule, SendDestination target, long dueMs, long nowMs)
+            throws RequestRejectedException {
         // Earlier versions stored schedules without this check.
         ScheduleSizeValidator.check(schedule.properties(), schedule.body());
         StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);

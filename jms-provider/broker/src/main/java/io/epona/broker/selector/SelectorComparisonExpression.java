@@ -10,7 +10,8 @@ final class SelectorComparisonExpression implements SelectorExpression {
     private final SelectorExpression right;
     private final SelectorValue rightValue = new SelectorValue();
 
-    SelectorComparisonExpression(SelectorComparisonOperator operator, SelectorExpression left, SelectorExpression right) {
+    SelectorComparisonExpression(
+            SelectorComparisonOperator operator, SelectorExpression left, SelectorExpression right) {
         this.operator = operator;
         this.left = left;
         this.right = right;

@@ -1,7 +1,8 @@
 package io.epona.broker.selector;
 
 /** {@code [NOT] LIKE}: unknown if the field is null, false if it is not a string. */
-record SelectorLikeExpression(SelectorFieldReference field, SelectorLikePattern pattern, boolean isNegated) implements SelectorExpression {
+record SelectorLikeExpression(SelectorFieldReference field, SelectorLikePattern pattern, boolean isNegated)
+        implements SelectorExpression {
     @Override
     public void evaluate(SelectorFieldReader message, SelectorValue result) {
         field.evaluate(message, result);

@@ -177,7 +177,8 @@ final class SelectorParser {
         throw new SelectorSyntaxException(first.position(), "expected=an identifier found=an expression");
     }
 
-    private SelectorExpression compare(SelectorComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
+    private SelectorExpression compare(
+            SelectorComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
             throws SelectorSyntaxException {
         SelectorToken rightFirst = token;
         SelectorExpression right = sum();
@@ -232,7 +233,8 @@ final class SelectorParser {
         return advance();
     }
 
-    private SelectorLikeExpression like(SelectorFieldReference field, boolean isNegated) throws SelectorSyntaxException {
+    private SelectorLikeExpression like(SelectorFieldReference field, boolean isNegated)
+            throws SelectorSyntaxException {
         SelectorToken pattern = requireText();
         int escape = -1;
         if (skipKeyword("ESCAPE")) {
@@ -328,7 +330,8 @@ final class SelectorParser {
         return new SelectorSignExpression(isNegative, operand);
     }
 
-    private static SelectorLiteralExpression number(SelectorToken digits, boolean isNegative) throws SelectorSyntaxException {
+    private static SelectorLiteralExpression number(SelectorToken digits, boolean isNegative)
+            throws SelectorSyntaxException {
         try {
             return SelectorLiteralExpression.number(digits.text(), isNegative);
         } catch (NumberFormatException e) {

@@ -1,13 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 
 /** A send that waits until its destination accepts messages. The message is kept in memory meanwhile. */
-record BlockedSend(BrokerSendPipeline pipeline, InMemoryMessageStore memory, long sequence, boolean isTransacted, long slot)
+record BlockedSend(
+        BrokerSendPipeline pipeline, InMemoryMessageStore memory, long sequence, boolean isTransacted, long slot)
         implements BlockedSendQueue.BlockedOperation {
     static BlockedSend of(
             BrokerSendPipeline pipeline,

@@ -4,8 +4,8 @@ import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -214,12 +214,14 @@ public final class BrokerConnection {
     }
 
     /** @param sendTimeoutMs the send timeout, see {@link BlockedSendQueue#begin} */
-    public void openSession(long request, int number, long producerId, long sendTimeoutMs) throws RequestRejectedException {
+    public void openSession(long request, int number, long producerId, long sendTimeoutMs)
+            throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
             if (sessions.size() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
                 throw new ProtocolViolationException(
-                        ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
+                        ErrorCode.PROTOCOL_VIOLATION,
+                        "too many sessions: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
             }
             admit(ObjectSizeEstimates.SESSION);
             session = new BrokerSession(service, this, number, producerId);

@@ -2,13 +2,13 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchAssociations;
-import io.epona.broker.transaction.XaParticipantSession;
 import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.XaParticipantSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Map;
@@ -54,8 +54,8 @@ public final class BrokerSession implements XaParticipantSession {
         this.transaction = new TransactionSendBuffer(service.space());
         this.credit = new ProducerCredit(service, number, connection::write);
         this.blocked = new BlockedSendQueue(service.loop());
-        this.confirmer =
-                new SessionConfirmationSender(service, connection.socket(), connection.totals(), number, producerId, credit);
+        this.confirmer = new SessionConfirmationSender(
+                service, connection.socket(), connection.totals(), number, producerId, credit);
         this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
         SessionProducerState producer =
                 new SessionProducerState(number, producerId, sender, transaction, credit, blocked, confirmer);

@@ -3,10 +3,10 @@ package io.epona.broker.session;
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.runtime.ResponsesAwaitingDurability;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.transaction.TransactionDependencies;
 import io.epona.broker.transaction.XaBranchAssociations;
 

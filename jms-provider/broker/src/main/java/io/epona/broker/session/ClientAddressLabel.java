@@ -13,6 +13,7 @@ record ClientAddressLabel(String address, String name) {
 
     static ClientAddressLabel of(ClientSocket peer, String name) {
         // Strip the suffix that numbers the connections on a shared socket.
-        return new ClientAddressLabel(peer.remoteAddress().replaceFirst("^/", "").replaceFirst("#\\d+$", ""), name);
+        return new ClientAddressLabel(
+                peer.remoteAddress().replaceFirst("^/", "").replaceFirst("#\\d+$", ""), name);
     }
 }

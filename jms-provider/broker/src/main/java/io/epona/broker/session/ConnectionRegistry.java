@@ -2,9 +2,9 @@ package io.epona.broker.session;
 
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -196,7 +196,8 @@ public final class ConnectionRegistry implements JournaledState {
         BrokerConnection connection = byId.values().stream()
                 .filter(each -> each.id().toString().replace("-", "").equalsIgnoreCase(plain))
                 .findFirst()
-                .orElseThrow(() -> new RequestRejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
+                .orElseThrow(
+                        () -> new RequestRejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
         LOGGER.warn("connection closed by an administrator: client={}", connection.name());
         ClientSocket peer = connection.peer();
         if (peer != null) {

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.catchup.MessageHistoryReader;
+import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
@@ -12,8 +12,8 @@ import io.epona.broker.destination.Topic;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -93,7 +93,8 @@ public final class ConsumerRequestHandler {
      *
      * @param held pairs of delivery id and message number that a resuming client claims
      */
-    public void open(BrokerConnection connection, OpenRequest request, LongArrayList held) throws RequestRejectedException {
+    public void open(BrokerConnection connection, OpenRequest request, LongArrayList held)
+            throws RequestRejectedException {
         BrokerSession session = connection.session(request.session());
         BrokerConsumer known = connection.consumers().find(request.consumer());
         if (known != null && (!request.isResumed() || known.session() != session)) {
@@ -250,7 +251,9 @@ public final class ConsumerRequestHandler {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
         }
-        connection.admit(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(selector) + (isOfTopic ? ObjectSizeEstimates.DESTINATION : 0));
+        connection.admit(ObjectSizeEstimates.CONSUMER
+                + ObjectSizeEstimates.ofSelector(selector)
+                + (isOfTopic ? ObjectSizeEstimates.DESTINATION : 0));
     }
 
     private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
@@ -312,7 +315,8 @@ public final class ConsumerRequestHandler {
         SubscriptionKey key = key(connection, request);
         DurableSubscription known = state.destinations().subscription(key);
         if (known == null && request.destination().isEmpty()) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
+            throw new RequestRejectedException(
+                    ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
         }
         if (known != null) {
             requireReceive(connection, known);
@@ -339,7 +343,8 @@ public final class ConsumerRequestHandler {
         }
         connection
                 .permissions()
-                .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name()) + ObjectSizeEstimates.ofSelector(request.selector()));
+                .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())
+                        + ObjectSizeEstimates.ofSelector(request.selector()));
         Topic topic = topic(connection, request.destination());
         MessageHistoryReader history =
                 catchUp.openHistory(topic, selector, request.kind().from());
@@ -366,7 +371,8 @@ public final class ConsumerRequestHandler {
         SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
         DurableSubscription known = state.destinations().subscription(key);
         if (known == null) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
+            throw new RequestRejectedException(
+                    ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
         }
         requireReceive(connection, known);
         delete(known);
@@ -395,7 +401,8 @@ public final class ConsumerRequestHandler {
     }
 
     /** Only a shared subscription may lack a client id. */
-    private static SubscriptionKey key(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
+    private static SubscriptionKey key(BrokerConnection connection, OpenRequest request)
+            throws RequestRejectedException {
         if (connection.clientId().isEmpty() && !request.kind().isShared()) {
             throw new RequestRejectedException(
                     ErrorCode.CLIENT_ID_REQUIRED,

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.catchup.MessageHistoryReader;
+import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
@@ -47,7 +47,11 @@ final class NonDurableSubscriptionRegistry {
      * @param past the history to start from; null to start now
      */
     NonDurableSubscription open(
-            BrokerConnection connection, Topic topic, MessageSelector selector, boolean isNoLocal, MessageHistoryReader past) {
+            BrokerConnection connection,
+            Topic topic,
+            MessageSelector selector,
+            boolean isNoLocal,
+            MessageHistoryReader past) {
         SubscriptionFilter admission = new SubscriptionFilter(
                 selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
         SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, false, isNoLocal);

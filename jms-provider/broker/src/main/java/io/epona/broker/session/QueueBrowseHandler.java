@@ -66,7 +66,8 @@ public final class QueueBrowseHandler {
         });
     }
 
-    private MessageSelector validate(BrokerConnection connection, BrowseRequest request) throws RequestRejectedException {
+    private MessageSelector validate(BrokerConnection connection, BrowseRequest request)
+            throws RequestRejectedException {
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         state.destinations().temporaries().checkOwner(connection.sender(), request.queue(), true);
         connection.permissions().require(Permission.BROWSE, PermissionScope.queue(request.queue()));

@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
@@ -14,7 +14,8 @@ public final class ResponseSender {
     private final JournalEffectWriter effects;
     private final RequestFailureGuard failureGuard;
 
-    public ResponseSender(BrokerFrameEncoder frames, ResponsesAwaitingDurability confirmations, JournalEffectWriter effects) {
+    public ResponseSender(
+            BrokerFrameEncoder frames, ResponsesAwaitingDurability confirmations, JournalEffectWriter effects) {
         this.frames = frames;
         this.confirmations = confirmations;
         this.effects = effects;

@@ -3,8 +3,8 @@ package io.epona.broker.session;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 

@@ -68,7 +68,8 @@ public final class TopicBackpressure {
      * @param allowedBacklog that subscriber's allowed backlog, in messages
      * @param untilNs when to check again whether the subscriber is still consuming
      */
-    private record CreditHold(SendDestination target, int length, MessageQueue queue, long allowedBacklog, long untilNs) {
+    private record CreditHold(
+            SendDestination target, int length, MessageQueue queue, long allowedBacklog, long untilNs) {
         boolean stillApplies(long nowNs) {
             return queue.messageCount() > allowedBacklog && nowNs - untilNs < 0;
         }

@@ -127,8 +127,8 @@ public final class XaRequestExecutor {
             throws RequestRejectedException {
         XaBranch branch = branches.store().find(xid);
         if (verb == BranchVerb.PREPARE || branch != null && branch.is(XaBranch.XaBranchState.PREPARED)) {
-            PermissionScope queue = PermissionScope.queue(
-                    TransactionStatusCheckProtocol.queueOf(new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
+            PermissionScope queue = PermissionScope.queue(TransactionStatusCheckProtocol.queueOf(
+                    new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
             if (!permissions.has(Permission.SEND, queue)) {
                 permissions.require(Permission.RECEIVE, queue);
             }

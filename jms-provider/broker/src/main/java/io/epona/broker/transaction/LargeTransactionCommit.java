@@ -37,7 +37,8 @@ final class LargeTransactionCommit {
     private record Route(SendDestination target, List<MessageQueue> queues) {}
 
     /** Resolves the targets. This may create destinations, so no record group may be open. */
-    LargeTransactionCommit(TransactionDependencies space, LargeTransaction transaction, SendingConnectionIdentity sender) {
+    LargeTransactionCommit(
+            TransactionDependencies space, LargeTransaction transaction, SendingConnectionIdentity sender) {
         assert !space.stores().effects().isGroupOpen();
         this.space = space;
         this.transaction = transaction;
@@ -67,7 +68,8 @@ final class LargeTransactionCommit {
         }
         long shift = space.publisher().takeNumber();
         space.publisher().resumeAfter(shift + transaction.lastOrdinal());
-        new LargeTransactionRecordEncoder(space.stores().effects()).committed(transaction.number(), shift, pairs, false);
+        new LargeTransactionRecordEncoder(space.stores().effects())
+                .committed(transaction.number(), shift, pairs, false);
         long position = space.stores().effects().lastPosition();
         LargeTransactionIterator walk = new LargeTransactionIterator(transaction.parts());
         while (walk.next()) {

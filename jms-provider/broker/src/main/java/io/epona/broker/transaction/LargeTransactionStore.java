@@ -14,11 +14,11 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.selector.MessageGroupReader;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.store.JournalReferenceCounts;
 import io.epona.broker.store.JournaledState;
 import io.epona.broker.store.LargeTransactionRecordEncoder;
 import io.epona.broker.store.LargeTransactionRecordEncoder.PendingFields;
-import io.epona.broker.store.JournalReferenceCounts;
-import io.epona.broker.store.JournalMessageRecord;
 import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -54,7 +54,8 @@ public final class LargeTransactionStore implements JournaledState {
     /** The positions of those transactions' commit records. */
     private final Long2LongHashMap positions = new Long2LongHashMap(NONE);
 
-    public LargeTransactionStore(JournalEffectWriter effects, JournalReferenceCounts references, MessageHistoryMetadata history) {
+    public LargeTransactionStore(
+            JournalEffectWriter effects, JournalReferenceCounts references, MessageHistoryMetadata history) {
         this.history = history;
         this.effects = effects;
         this.references = references;
@@ -199,7 +200,8 @@ public final class LargeTransactionStore implements JournaledState {
             QueueEntryChunk stated = run;
             statements.add(to -> {
                 if (find(transaction.number()) == transaction) {
-                    new LargeTransactionRecordEncoder(to).indexed(transaction.number(), part.destination(), priority, stated);
+                    new LargeTransactionRecordEncoder(to)
+                            .indexed(transaction.number(), part.destination(), priority, stated);
                 }
             });
             run = part.messages().chunkAfter(priority, run.number(run.size() - 1));

@@ -1,8 +1,8 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.delivery.MessageStorage;
 import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.runtime.ProducerThrottle;
 
 /**

@@ -10,9 +10,9 @@ import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.store.BrokerGeneratedMessageEncoder;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
-import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -125,7 +125,8 @@ public final class TransactionStatusCheckSender {
     }
 
     private static String queueOf(XaBranch branch) {
-        return TransactionStatusCheckProtocol.queueOf(new String(branch.xid().getBranchQualifier(), StandardCharsets.UTF_8));
+        return TransactionStatusCheckProtocol.queueOf(
+                new String(branch.xid().getBranchQualifier(), StandardCharsets.UTF_8));
     }
 
     /** The checker's consumer has usually created the queue already, without properties. */
@@ -143,7 +144,8 @@ public final class TransactionStatusCheckSender {
         int formatId = branch.xid().getFormatId();
         if (TransactionStatusCheckProtocol.isChecked(formatId)) {
             add(
-                    branch.preparedMs() + TimeUnit.SECONDS.toMillis(TransactionStatusCheckProtocol.afterSeconds(formatId)),
+                    branch.preparedMs()
+                            + TimeUnit.SECONDS.toMillis(TransactionStatusCheckProtocol.afterSeconds(formatId)),
                     branch);
         }
     }

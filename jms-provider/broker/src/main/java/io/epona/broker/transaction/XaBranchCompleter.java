@@ -1,8 +1,8 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.delivery.MessageRemover;
 import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
@@ -11,8 +11,8 @@ import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;

@@ -5,11 +5,11 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
-import io.epona.broker.store.XaBranchRecordEncoder;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournaledState;
 import io.epona.broker.store.ReferenceCountCheck;
+import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +43,10 @@ public final class XaBranchStore implements JournaledState {
     private final EpochClock clock;
 
     public XaBranchStore(
-            BrokerCoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
+            BrokerCoreSettings settings,
+            InMemoryMessageStore memory,
+            LargeTransactionStore transactions,
+            EpochClock clock) {
         this.transactions = transactions;
         this.outcomes = new XaOutcomeTable(
                 settings.limits().outcomes(), settings.transactions().outcomeRetentionMs());

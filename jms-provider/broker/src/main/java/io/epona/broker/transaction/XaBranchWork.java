@@ -1,7 +1,7 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
@@ -9,8 +9,8 @@ import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

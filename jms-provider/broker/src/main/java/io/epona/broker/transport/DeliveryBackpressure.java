@@ -1,8 +1,8 @@
 package io.epona.broker.transport;
 
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.transport.OutboundFrameMemoryBudget;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

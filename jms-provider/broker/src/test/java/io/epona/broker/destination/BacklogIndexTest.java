@@ -3,14 +3,14 @@ package io.epona.broker.destination;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
-import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.BrokerGeneratedMessageEncoder;
@@ -207,7 +207,9 @@ class BacklogIndexTest {
         public EncodedMessage read(QueueEntryChunk chunk, int index) {
             Entry entry = byNumber.get(chunk.number(index));
             StoredMessage message = encoder.encode(
-                    new BrokerGeneratedMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""), 0);
+                    new BrokerGeneratedMessageEncoder.MessageContent(
+                            false, entry.topic, "", Map.of("key", entry.key), ""),
+                    0);
             return EncodedMessage.of(message.buffer(), message.offset(), message.length());
         }
 

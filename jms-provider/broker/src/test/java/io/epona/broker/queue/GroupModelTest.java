@@ -159,7 +159,8 @@ class GroupModelTest {
             }
             QueueDispatchTurn turn = new QueueDispatchTurn();
             int left = 10_000;
-            while (queue.dispatch(turn.begin(Long.MAX_VALUE, nowMs, 50, 1, nothingExpires)) == DispatchStopReason.LIMIT) {
+            while (queue.dispatch(turn.begin(Long.MAX_VALUE, nowMs, 50, 1, nothingExpires))
+                    == DispatchStopReason.LIMIT) {
                 if (--left == 0) {
                     throw new AssertionError("dispatching does not end");
                 }

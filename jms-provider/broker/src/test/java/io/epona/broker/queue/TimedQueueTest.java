@@ -101,8 +101,10 @@ class TimedQueueTest {
         delivered.clear();
         consumer.addCredit(1, 1);
         assertEquals(
-                DispatchStopReason.NOT_DURABLE, queue.dispatch(new QueueDispatchTurn().begin(8, 100, 100, 1, this::expire)));
-        assertEquals(DispatchStopReason.DONE, queue.dispatch(new QueueDispatchTurn().begin(9, 100, 100, 1, this::expire)));
+                DispatchStopReason.NOT_DURABLE,
+                queue.dispatch(new QueueDispatchTurn().begin(8, 100, 100, 1, this::expire)));
+        assertEquals(
+                DispatchStopReason.DONE, queue.dispatch(new QueueDispatchTurn().begin(9, 100, 100, 1, this::expire)));
         assertEquals(List.of(1L), delivered);
     }
 

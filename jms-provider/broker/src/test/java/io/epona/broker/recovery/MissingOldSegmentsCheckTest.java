@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SimulatedJournal;

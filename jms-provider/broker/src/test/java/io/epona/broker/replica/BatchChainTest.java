@@ -26,7 +26,12 @@ class BatchChainTest {
         ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
         for (String text : records) {
             batch.add(
-                    TYPE, ReplicationBatchHeader.SINCE_VERSION, true, wrap(text.getBytes(StandardCharsets.UTF_8)), 0, text.length());
+                    TYPE,
+                    ReplicationBatchHeader.SINCE_VERSION,
+                    true,
+                    wrap(text.getBytes(StandardCharsets.UTF_8)),
+                    0,
+                    text.length());
         }
         return batch.take(0, Place.START, clusterId, previousHash);
     }
@@ -38,7 +43,8 @@ class BatchChainTest {
     }
 
     /** Opens the journal for each batch, so that its head comes from the disk. */
-    private LastCommittedJournalBatch apply(long sequence, ReplicationBatchEncoder.Content batch) throws JournalOpenException {
+    private LastCommittedJournalBatch apply(long sequence, ReplicationBatchEncoder.Content batch)
+            throws JournalOpenException {
         try (OfflineReplicationApplier replica = new OfflineReplicationApplier(directory)) {
             replica.apply(new Place(0, sequence), wrap(batch.bytes()), batch.bytes().length, sequence);
             return replica.head();
@@ -46,7 +52,8 @@ class BatchChainTest {
     }
 
     private NodeResyncReason rejection(long sequence, ReplicationBatchEncoder.Content batch) {
-        return assertThrows(NodeResyncRequiredException.class, () -> apply(sequence, batch)).reason();
+        return assertThrows(NodeResyncRequiredException.class, () -> apply(sequence, batch))
+                .reason();
     }
 
     @Test

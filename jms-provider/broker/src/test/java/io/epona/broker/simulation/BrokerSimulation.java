@@ -4,12 +4,12 @@ import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConnectionEncoder;
+import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFaultDriver;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelTestRestartKind;
-import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +103,8 @@ final class BrokerSimulation implements ModelTestFaultDriver {
     List<ModelTestObservedDelivery> takeDeliveries() {
         // A schedule whose destination was missing tries again every second, and so does a limit that could not
         // dead-letter.
-        boolean isPolling = areSettingsChanged || setup.has(ModelTestFeature.SCHEDULES) && setup.has(ModelTestFeature.NO_AUTO_CREATE);
+        boolean isPolling = areSettingsChanged
+                || setup.has(ModelTestFeature.SCHEDULES) && setup.has(ModelTestFeature.NO_AUTO_CREATE);
         areSettingsChanged = false;
         broker.idle(isPolling ? CLOCK_CHECK_MS : SETTLE_MS);
         List<ModelTestObservedDelivery> taken = List.copyOf(deliveries);
@@ -289,7 +290,8 @@ final class BrokerSimulation implements ModelTestFaultDriver {
         long bound = 2 * (journal.liveLength() + (setup.has(ModelTestFeature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
                 + (long) SPARE_SEGMENTS * journal.segmentLength();
         ModelViolation.unless(
-                journal.logLength() <= bound + (setup.has(ModelTestFeature.MAXIMUM_BODIES) ? Protocol.MAX_FRAME_LENGTH : 0),
+                journal.logLength()
+                        <= bound + (setup.has(ModelTestFeature.MAXIMUM_BODIES) ? Protocol.MAX_FRAME_LENGTH : 0),
                 "log does not shrink",
                 () -> "logLength=" + journal.logLength() + " liveLength=" + journal.liveLength() + " bound=" + bound);
     }

@@ -8,9 +8,9 @@ import io.epona.broker.settings.DestinationProperties;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.testing.driver.ModelTestBrokerDriver;
+import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestClientDriver;
-import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.scenario.ModelTestRunner;
 import java.io.IOException;
@@ -51,7 +51,10 @@ class CoreSimulationTest {
 
     private final WireCoverage coverage = new WireCoverage();
     private final ModelTestRunner check = new ModelTestRunner(
-            setup -> new SimulationDriver(setup, coverage), EnumSet.allOf(ModelTestFeature.class), OPERATIONS, SHRINK_RUNS);
+            setup -> new SimulationDriver(setup, coverage),
+            EnumSet.allOf(ModelTestFeature.class),
+            OPERATIONS,
+            SHRINK_RUNS);
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
@@ -93,7 +96,8 @@ class CoreSimulationTest {
 
     @Test
     void shouldShrinkALostMessageToAFewOperations() {
-        ModelTestRunner lossy = new ModelTestRunner(this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_RUNS);
+        ModelTestRunner lossy =
+                new ModelTestRunner(this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_RUNS);
 
         String failure = assertThrows(AssertionError.class, () -> lossy.run(1)).getMessage();
 

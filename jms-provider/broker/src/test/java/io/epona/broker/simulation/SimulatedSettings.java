@@ -54,7 +54,8 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
                         level,
                         destinations(setup),
                         setup.has(ModelTestFeature.USERS) ? Users.of(USERS, false, null) : Users.none(),
-                        new BrokerCoreSettings.XaSettings(DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS))
+                        new BrokerCoreSettings.XaSettings(
+                                DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS))
                 // Ample, so that nothing is rejected, but everything is accounted for.
                 .withHeapBudget(1024L * MIB);
         JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
@@ -85,7 +86,8 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
     }
 
     private static DestinationSettings destinations(ModelTestBrokerSetup setup) {
-        DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(!setup.has(ModelTestFeature.NO_AUTO_CREATE));
+        DestinationSettings settings =
+                DestinationSettings.DEFAULT.autoCreated(!setup.has(ModelTestFeature.NO_AUTO_CREATE));
         DestinationProperties values = DestinationProperties.NONE.with(setup.patternSettings());
         return values.isEmpty()
                 ? settings

@@ -21,13 +21,13 @@ import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
-import io.epona.testing.driver.ModelTestAdminDriver;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestObservedDestination;
-import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelScheduleSpec;
+import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ModelTestAdminDriver;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestObservedDestination;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -152,7 +152,8 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
+    public ModelTestBrokerResponse move(
+            ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new MoveMessagesEncoder()
@@ -276,8 +277,8 @@ final class WireAdmin implements ModelTestAdminDriver {
             isComplete = listed.complete() != 0;
             int first = all.size();
             for (DestinationsListedDecoder.RowsDecoder row : listed.rows()) {
-                ModelTestObservedDestination state =
-                        new ModelTestObservedDestination(row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
+                ModelTestObservedDestination state = new ModelTestObservedDestination(
+                        row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
                 all.add(new Row(row.kind(), row.name(), row.clientId(), state));
             }
             for (DestinationsListedDecoder.PropertiesDecoder property : listed.properties()) {

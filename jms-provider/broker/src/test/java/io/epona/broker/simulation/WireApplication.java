@@ -12,11 +12,11 @@ import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.model.TransactionsModel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,7 +51,8 @@ final class WireApplication {
             List<ModelTestObservedDelivery> deliveries) {
         this.deliveries = deliveries;
         String clientId = client < ModelSessionId.CLIENTS ? ModelSessionId.clientId(client) : "";
-        boolean isChecked = setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) && client == TransactionsModel.CHECKED_CLIENT;
+        boolean isChecked =
+                setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) && client == TransactionsModel.CHECKED_CLIENT;
         wire = new WireConnection(broker, coverage, id, clientId, this::onFrame);
         for (ModelSessionId.Mode mode : ModelSessionId.Mode.values()) {
             sessions.add(new WireSession(wire, new ModelSessionId(client, mode), id + mode.ordinal(), isChecked));

@@ -11,15 +11,15 @@ import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
-import io.epona.testing.driver.ModelTestClientDriver;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelXaBranchDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -100,7 +100,8 @@ final class WireClients implements ModelTestClientDriver {
         return result;
     }
 
-    private ModelTestBrokerResponse complete(ModelSessionId id, List<ModelTestObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
+    private ModelTestBrokerResponse complete(
+            ModelSessionId id, List<ModelTestObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
         WireSession session = session(id);
         ModelTestBrokerResponse result = simulation.repeating(consumed, () -> {
             session.endBranch(consumed, end);
@@ -237,7 +238,8 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public List<ModelTestObservedDelivery> load(List<ModelTestObservedDelivery> deliveries, ModelSessionId session, int id) {
+    public List<ModelTestObservedDelivery> load(
+            List<ModelTestObservedDelivery> deliveries, ModelSessionId session, int id) {
         WireApplication client = simulation.client(session.client());
         WireConsumer source = client.consumers.get(deliveries.get(0).consumer());
         client.wire

@@ -44,7 +44,8 @@ final class WireConsumer {
                 || spec.kind() == ModelConsumerSpec.Kind.SHARED
                         && other.spec.kind() == ModelConsumerSpec.Kind.SHARED
                         && spec.subscription().equals(other.spec.subscription())
-                        && ModelSessionId.clientId(session.client()).equals(ModelSessionId.clientId(other.session.client()));
+                        && ModelSessionId.clientId(session.client())
+                                .equals(ModelSessionId.clientId(other.session.client()));
     }
 
     /**

@@ -51,7 +51,9 @@ class EffectsSchemaTest {
     @Test
     void shouldHaveNothingLaterThanTheVersionOfTheSchema() throws Exception {
         for (Part part : parts(Files.readString(SCHEMA))) {
-            assertTrue(part.sinceVersion() <= EffectsSchemaVersions.SUPPORTED, "raise the schema's version: " + part.line());
+            assertTrue(
+                    part.sinceVersion() <= EffectsSchemaVersions.SUPPORTED,
+                    "raise the schema's version: " + part.line());
         }
     }
 
@@ -79,7 +81,8 @@ class EffectsSchemaTest {
     void shouldNoticeAChangeOfTheBaseline(String before, String inserted) throws Exception {
         String changed = Files.readString(SCHEMA).replaceFirst(before, inserted + before);
 
-        assertNotEquals(recordedLayout(EffectsSchemaVersions.BASELINE), layout(changed, EffectsSchemaVersions.BASELINE));
+        assertNotEquals(
+                recordedLayout(EffectsSchemaVersions.BASELINE), layout(changed, EffectsSchemaVersions.BASELINE));
     }
 
     private static String recordedLayout(int version) throws IOException {

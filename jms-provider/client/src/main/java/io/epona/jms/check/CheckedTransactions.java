@@ -162,7 +162,8 @@ public final class CheckedTransactions implements AutoCloseable {
             branches.complete(verb, xid);
         } catch (XAException e) {
             if (e.errorCode == XAException.XAER_RMFAIL || e.errorCode == XAException.XAER_PROTO) {
-                throw JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
+                throw JmsExceptionFactory.of(
+                        ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
             } else if (e.errorCode != XAException.XAER_NOTA) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.TRANSACTION_ROLLED_BACK,

@@ -35,7 +35,8 @@ final class TransactionStatusCheckResponder implements MessageListener {
         void decide(BranchVerb verb, BranchXid xid) throws JMSException;
     }
 
-    private TransactionStatusCheckResponder(Session session, CheckSettings settings, TransactionChecker checker, Decider decider) {
+    private TransactionStatusCheckResponder(
+            Session session, CheckSettings settings, TransactionChecker checker, Decider decider) {
         this.session = session;
         this.settings = settings;
         this.checker = checker;

@@ -4,10 +4,10 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SessionTransport;
-import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
@@ -81,13 +81,14 @@ public final class AdminRequestSender {
     /** Blocks until the broker responds. */
     public ListingPage listDestinations(DestinationKind kind, ListingRow after, int limit, String pattern)
             throws JMSException {
-        return (ListingPage) call(number -> AdminRequestEncoder.listDestinations(number, kind, after, limit, pattern), "list");
+        return (ListingPage)
+                call(number -> AdminRequestEncoder.listDestinations(number, kind, after, limit, pattern), "list");
     }
 
     /** Blocks until the broker responds. */
     public ListingPage listSubscriptions(String topic, ListingRow after, int limit) throws JMSException {
-        return (ListingPage)
-                call(number -> AdminRequestEncoder.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
+        return (ListingPage) call(
+                number -> AdminRequestEncoder.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
     }
 
     /** Blocks until the broker has reloaded users and permissions. */
@@ -105,8 +106,8 @@ public final class AdminRequestSender {
 
     /** Blocks until the broker responds. */
     public ReportPage inspect(String report, String about, long after, int limit) throws JMSException {
-        return (ReportPage)
-                call(number -> AdminRequestEncoder.inspect(number, report, about, after, limit), "report name=" + report);
+        return (ReportPage) call(
+                number -> AdminRequestEncoder.inspect(number, report, about, after, limit), "report name=" + report);
     }
 
     /** Blocks until the connection is closed. */
@@ -127,7 +128,9 @@ public final class AdminRequestSender {
      */
     public void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        call(number -> AdminRequestEncoder.setProperties(number, kind, name, isToBeCreated, changes), "set name=" + name);
+        call(
+                number -> AdminRequestEncoder.setProperties(number, kind, name, isToBeCreated, changes),
+                "set name=" + name);
     }
 
     /** Blocks until the deletion is durable, and returns the number of messages dropped. */
@@ -284,7 +287,9 @@ public final class AdminRequestSender {
      */
     public void seek(String clientId, String subscription, Beginning beginning) throws JMSException {
         long position = position(DestinationKind.TOPIC, "", beginning);
-        call(number -> AdminRequestEncoder.seek(number, clientId, subscription, position), "seek subscription=" + subscription);
+        call(
+                number -> AdminRequestEncoder.seek(number, clientId, subscription, position),
+                "seek subscription=" + subscription);
     }
 
     /**

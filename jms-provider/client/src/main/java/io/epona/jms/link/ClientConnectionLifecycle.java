@@ -282,7 +282,8 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         heartbeats.stop();
         writer.detach();
         if (wasWelcomed && reason.code() == ErrorCode.DAMAGED_IN_TRANSIT && !resends.mayRetry(reason.text())) {
-            fail(new ClientErrorCodeAndText(reason.code(), reason.text() + " attempts=" + DamagedMessageResendLimit.MAX_ATTEMPTS));
+            fail(new ClientErrorCodeAndText(
+                    reason.code(), reason.text() + " attempts=" + DamagedMessageResendLimit.MAX_ATTEMPTS));
             return;
         }
         switch (state) {
@@ -303,7 +304,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
             fail(
                     waiting,
-                    isOfLogin ? new ClientErrorCodeAndText(reason.code(), reason.text() + "; check the credentials") : reason);
+                    isOfLogin
+                            ? new ClientErrorCodeAndText(reason.code(), reason.text() + "; check the credentials")
+                            : reason);
         } else {
             if (state == ClientConnectionState.GREETING) {
                 moveTo(ClientConnectionState.DIALING);
@@ -351,7 +354,8 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             String advice = needsAdvice ? "; is it running? If so, " + ClientFrameReader.PORT_ADVICE : "";
             fail(
                     waiting,
-                    new ClientErrorCodeAndText(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
+                    new ClientErrorCodeAndText(
+                            reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
         }
     }
 

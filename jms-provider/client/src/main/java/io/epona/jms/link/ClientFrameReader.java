@@ -4,9 +4,9 @@ import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
@@ -30,7 +30,8 @@ final class ClientFrameReader implements FrameListener {
     }
 
     /** The reason reported for a closed link if neither side gave one. */
-    static final ClientErrorCodeAndText LOST = new ClientErrorCodeAndText(ErrorCode.CONNECT_FAILED, "connection closed by the network");
+    static final ClientErrorCodeAndText LOST =
+            new ClientErrorCodeAndText(ErrorCode.CONNECT_FAILED, "connection closed by the network");
 
     /** The remedy for a wrong address. */
     static final String PORT_ADVICE =
@@ -175,7 +176,8 @@ final class ClientFrameReader implements FrameListener {
     public void onMalformed(ErrorCode code, String text) {
         String detail = text + " broker=" + link.remoteAddress();
         if (code == ErrorCode.MALFORMED_FRAME && !hasReceivedEponaFrame) {
-            end(new ClientErrorCodeAndText(ErrorCode.NOT_EPONA, "peer is not an Epona broker; " + PORT_ADVICE + ": " + detail));
+            end(new ClientErrorCodeAndText(
+                    ErrorCode.NOT_EPONA, "peer is not an Epona broker; " + PORT_ADVICE + ": " + detail));
         } else {
             end(new ClientErrorCodeAndText(code, detail));
         }

@@ -4,22 +4,22 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.BrowseRequestSender;
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.ConsumerFlowControl;
 import io.epona.jms.receive.ConsumerLifecycle;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.receive.SessionConsumerSet;
-import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
-import io.epona.jms.session.ClientSessionContext;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.ErrorCode;
@@ -31,7 +31,8 @@ import java.util.function.IntFunction;
  * survives reconnects. Any thread; blocking methods are marked, and wait through an outage.
  */
 public final class ClientSession implements SessionXaBranches.Owner {
-    private static final ClientErrorCodeAndText CLOSED = new ClientErrorCodeAndText(ErrorCode.CLOSED, "session is closed");
+    private static final ClientErrorCodeAndText CLOSED =
+            new ClientErrorCodeAndText(ErrorCode.CLOSED, "session is closed");
 
     private final XaSessionTransport link;
     private final long producerId;
@@ -71,8 +72,10 @@ public final class ClientSession implements SessionXaBranches.Owner {
         branches = new SessionXaBranches(context, this, link, sends, consumers, acknowledgements, requests);
         ClientSessionOpener opening = new ClientSessionOpener(
                 context, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
-        receiving = new ClientSessionReceiver(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
-        transactions = new SessionTransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
+        receiving =
+                new ClientSessionReceiver(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
+        transactions =
+                new SessionTransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
         sender = new ClientSessionSender(context, this, link, sends, branches, transactions);
         browsing = new BrowseRequestSender(context, requests);
         administration = new AdminRequestSender(context, requests, link);

@@ -132,7 +132,8 @@ final class InboundFrameRouter {
         ClientSession session = routes.session(frame.session());
         if (session != null) {
             long sequence = frame.sequence();
-            session.events().onSendRejected(sequence, new ClientErrorCodeAndText(ErrorCode.of(frame.code()), frame.text()));
+            session.events()
+                    .onSendRejected(sequence, new ClientErrorCodeAndText(ErrorCode.of(frame.code()), frame.text()));
         }
     }
 
@@ -261,7 +262,8 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            ClientErrorCodeAndText refusal = code == 0 ? null : new ClientErrorCodeAndText(ErrorCode.of(code), frame.text());
+            ClientErrorCodeAndText refusal =
+                    code == 0 ? null : new ClientErrorCodeAndText(ErrorCode.of(code), frame.text());
             session.events().onResponse((int) frame.request(), refusal);
             afterAnswer.run();
         }

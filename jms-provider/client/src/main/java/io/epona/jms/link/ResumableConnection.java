@@ -4,10 +4,10 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientSessionContext;
-import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
@@ -77,7 +77,8 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
     public static ResumableConnection connect(
-            BrokerUriAndCredentials target, SharedClientResources runtime, Consumer<JMSException> onFailure) throws JMSException {
+            BrokerUriAndCredentials target, SharedClientResources runtime, Consumer<JMSException> onFailure)
+            throws JMSException {
         ResumableConnection link =
                 new ResumableConnection(target, runtime, runtime.loop().acquire(), onFailure);
         boolean isConnected = false;
@@ -137,7 +138,8 @@ public final class ResumableConnection implements XaSessionTransport {
         int number = routes.nextSession();
         ClientSession session = new ClientSession(
                 this,
-                new ClientSessionContext(number, uri, writer, new ClientSessionLock(loop), new SessionOpeningPhase(number)),
+                new ClientSessionContext(
+                        number, uri, writer, new ClientSessionLock(loop), new SessionOpeningPhase(number)),
                 newProducerId(),
                 isTransacted);
         try {

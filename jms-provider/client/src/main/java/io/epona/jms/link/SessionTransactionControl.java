@@ -1,15 +1,15 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.ConsumerRollbackHandler;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.xa.SessionXaBranches;
 import jakarta.jms.JMSException;
 import java.util.function.Function;
@@ -108,7 +108,8 @@ public final class SessionTransactionControl {
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(ClientErrorCodeAndText reason, Function<ClientErrorCodeAndText, JMSException> rejection)
+    private void throwIfRejected(
+            ClientErrorCodeAndText reason, Function<ClientErrorCodeAndText, JMSException> rejection)
             throws JMSException {
         if (reason != null) {
             recoverAll();

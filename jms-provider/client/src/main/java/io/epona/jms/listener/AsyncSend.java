@@ -12,7 +12,11 @@ import jakarta.jms.MessageProducer;
  * @param sequence 0 if the send needs no confirmation
  */
 public record AsyncSend(
-        long sequence, Message message, CompletionListener listener, ClientSessionSender sender, MessageProducer producer) {
+        long sequence,
+        Message message,
+        CompletionListener listener,
+        ClientSessionSender sender,
+        MessageProducer producer) {
     /** Lock held. */
     boolean isReady() {
         return sequence == 0 || sender.isSettled(sequence);

@@ -1,8 +1,8 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
 import jakarta.jms.JMSException;
@@ -96,7 +96,8 @@ public final class CompletionListenerDispatcher {
     /** @throws jakarta.jms.IllegalStateException if called from a completion listener, which would wait for itself */
     public void checkNotInListener(String method) throws JMSException {
         if (isListenerThread()) {
-            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "not allowed in a completion listener: method=" + method);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "not allowed in a completion listener: method=" + method);
         }
     }
 
@@ -114,7 +115,8 @@ public final class CompletionListenerDispatcher {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while waiting for completion listeners", e);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INTERRUPTED, "interrupted while waiting for completion listeners", e);
         } finally {
             monitor.unlock();
         }

@@ -147,7 +147,8 @@ public final class MessageListenerDispatcher {
     /** @throws jakarta.jms.IllegalStateException if called from a message listener, which would wait for itself */
     public void checkNotInListener(String method) throws JMSException {
         if (isCurrent()) {
-            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "not allowed in a message listener: method=" + method);
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "not allowed in a message listener: method=" + method);
         }
     }
 

@@ -85,7 +85,8 @@ public final class DeserializationFilter {
             "java.util.TreeSet",
             "java.util.UUID",
             "java.util.Vector");
-    private static final DeserializationFilter STANDARD = new DeserializationFilter(ClassNamePatterns.of(STANDARD_CLASSES));
+    private static final DeserializationFilter STANDARD =
+            new DeserializationFilter(ClassNamePatterns.of(STANDARD_CLASSES));
 
     private final ClassNamePatterns patterns;
 

@@ -101,7 +101,8 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         } catch (EOFException e) {
             throw MessageExceptionFactory.endOfBody(position, length);
         } catch (IOException e) {
-            throw MessageExceptionFactory.invalid("body has no valid UTF string at this position: position=" + position, e);
+            throw MessageExceptionFactory.invalid(
+                    "body has no valid UTF string at this position: position=" + position, e);
         }
     }
 

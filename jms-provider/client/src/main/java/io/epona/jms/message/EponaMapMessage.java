@@ -64,8 +64,8 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     @Override
     public byte[] getBytes(String name) throws JMSException {
-        return (byte[])
-                JmsTypeConversion.defensiveCopy(JmsTypeConversion.toBytes(decoded().get(name)));
+        return (byte[]) JmsTypeConversion.defensiveCopy(
+                JmsTypeConversion.toBytes(decoded().get(name)));
     }
 
     @Override

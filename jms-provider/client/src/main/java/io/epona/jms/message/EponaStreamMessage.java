@@ -122,7 +122,8 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     private Object next() throws JMSException {
         requireReadable();
         if (pieceOffset != NO_PIECE) {
-            throw MessageExceptionFactory.invalid("previous byte array has not been read to its end: offset=" + pieceOffset);
+            throw MessageExceptionFactory.invalid(
+                    "previous byte array has not been read to its end: offset=" + pieceOffset);
         } else if (position >= decoded().size()) {
             throw MessageExceptionFactory.endOfBody(position, values.size());
         }

@@ -51,7 +51,8 @@ public final class JmsMessageEncoder {
         }
         int priority = message.getJMSPriority();
         if (priority < 0 || priority > 9) {
-            throw MessageExceptionFactory.invalid("priority is out of range: priority=" + priority + " minimum=0 maximum=9");
+            throw MessageExceptionFactory.invalid(
+                    "priority is out of range: priority=" + priority + " minimum=0 maximum=9");
         }
     }
 

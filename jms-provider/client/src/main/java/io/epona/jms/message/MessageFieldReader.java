@@ -47,8 +47,8 @@ final class MessageFieldReader {
     private ByteArraySlice take(int headerLength, long length) throws JMSException {
         int from = position + headerLength;
         if (length > buffer.capacity() - from) {
-            throw MessageExceptionFactory.malformed("message field is longer than the message: offset=" + from + " length="
-                    + length + " messageLength=" + buffer.capacity());
+            throw MessageExceptionFactory.malformed("message field is longer than the message: offset=" + from
+                    + " length=" + length + " messageLength=" + buffer.capacity());
         }
         position = from + (int) length;
         return new ByteArraySlice(array, base + from, (int) length);

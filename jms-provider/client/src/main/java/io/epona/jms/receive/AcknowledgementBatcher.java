@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.CloseDeadline;
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;

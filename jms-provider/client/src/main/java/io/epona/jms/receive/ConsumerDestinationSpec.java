@@ -37,7 +37,8 @@ public record ConsumerDestinationSpec(
 
     /** Returns a copy with another start position. */
     public ConsumerDestinationSpec from(Beginning beginning) {
-        return new ConsumerDestinationSpec(kind, destination, subscription, selector, options.from(beginning), isLoading);
+        return new ConsumerDestinationSpec(
+                kind, destination, subscription, selector, options.from(beginning), isLoading);
     }
 
     /** Whether the queue or subscription survives a broker restart. */

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import jakarta.jms.JMSException;
 
 /**

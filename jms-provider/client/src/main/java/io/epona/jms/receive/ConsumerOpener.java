@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.UriOption;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,7 +83,8 @@ public final class ConsumerOpener {
             consumer.openWith(request);
         }
         unanswered.add(consumer);
-        DeliveriesReclaimedOnResume held = isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
+        DeliveriesReclaimedOnResume held =
+                isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
         int priority = context.uri().option(UriOption.CONSUMER_PRIORITY);
         context.writer()

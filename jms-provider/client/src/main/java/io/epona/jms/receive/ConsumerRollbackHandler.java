@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.OutgoingFrame;
 
 /**
  * The consumers' side of a recover or rollback: returns unacknowledged deliveries to the broker. Guarded by the session

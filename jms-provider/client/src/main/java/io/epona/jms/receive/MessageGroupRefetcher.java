@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import jakarta.jms.JMSException;
 
 /**
@@ -16,7 +16,10 @@ final class MessageGroupRefetcher {
     private final XaMessageGroupOrderGuard fence;
 
     MessageGroupRefetcher(
-            ClientSessionContext context, SessionConsumerSet consumers, ConsumerFlowControl flow, RequestsAwaitingResponse requests) {
+            ClientSessionContext context,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            RequestsAwaitingResponse requests) {
         this.context = context;
         this.consumers = consumers;
         this.flow = flow;

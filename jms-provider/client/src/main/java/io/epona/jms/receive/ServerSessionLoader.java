@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -66,7 +66,8 @@ public final class ServerSessionLoader {
      * @param onLoaded receives them, with the target's lock held; not called if there are none
      * @return whether any were loaded
      */
-    public boolean load(ClientConsumer source, ClientSessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
+    public boolean load(
+            ClientConsumer source, ClientSessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
             throws JMSException {
         monitor.lock();
         try {
@@ -87,7 +88,8 @@ public final class ServerSessionLoader {
     /**
      * Runs in the same event loop task as the response, so that a resume sees the deliveries in exactly one session.
      */
-    private void onAnswered(ServerSessionTransferRequest load, ClientSessionReceiver target, Consumer<ClientConsumer> onLoaded) {
+    private void onAnswered(
+            ServerSessionTransferRequest load, ClientSessionReceiver target, Consumer<ClientConsumer> onLoaded) {
         List<InboundDelivery> moved = load.chosen();
         if (load.request().rejection() == null && !moved.isEmpty()) {
             receiving.moveAway(load.source(), moved);

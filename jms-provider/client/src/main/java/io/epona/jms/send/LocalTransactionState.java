@@ -54,7 +54,8 @@ public final class LocalTransactionState {
 
     /** The exception for a commit that was rolled back. */
     public static JMSException rolledBack(ClientErrorCodeAndText reason) {
-        return JmsExceptionFactory.of(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
+        return JmsExceptionFactory.of(
+                ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
     }
 
     /** The exception for an acknowledgement that came too late. */

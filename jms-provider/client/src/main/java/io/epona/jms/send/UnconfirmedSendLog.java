@@ -102,7 +102,8 @@ public final class UnconfirmedSendLog {
     }
 
     UnconfirmedSendOrCommit.Commit addCommit(List<AckRange> ranges) {
-        UnconfirmedSendOrCommit.Commit commit = add(new UnconfirmedSendOrCommit.Commit(nextSequence++, transactionCount, ranges));
+        UnconfirmedSendOrCommit.Commit commit =
+                add(new UnconfirmedSendOrCommit.Commit(nextSequence++, transactionCount, ranges));
         beginTransaction();
         return commit;
     }

@@ -33,7 +33,11 @@ final class SessionXaBranchPart {
     private boolean isRollbackOnly;
 
     SessionXaBranchPart(
-            BranchXid xid, int number, BranchStart kind, long timeoutMs, RequestsAwaitingResponse.Request startRequest) {
+            BranchXid xid,
+            int number,
+            BranchStart kind,
+            long timeoutMs,
+            RequestsAwaitingResponse.Request startRequest) {
         this.xid = xid;
         this.number = number;
         this.kind = kind;

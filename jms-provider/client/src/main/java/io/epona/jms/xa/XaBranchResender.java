@@ -2,8 +2,8 @@ package io.epona.jms.xa;
 
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.OutgoingFrame;
 import java.util.ArrayDeque;
 
 /** Resends a session's unprepared XA work, in order, on a new link. Guarded by the session lock. */

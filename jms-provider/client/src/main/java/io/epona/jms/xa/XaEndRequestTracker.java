@@ -1,7 +1,7 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
@@ -20,7 +20,10 @@ public final class XaRequestSender {
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
 
     XaRequestSender(
-            ClientSessionContext context, SessionXaBranches.Owner owner, RequestsAwaitingResponse requests, XaEndRequestTracker ends) {
+            ClientSessionContext context,
+            SessionXaBranches.Owner owner,
+            RequestsAwaitingResponse requests,
+            XaEndRequestTracker ends) {
         this.context = context;
         this.owner = owner;
         this.requests = requests;

@@ -13,7 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnconfirmedSendLogTest {
-    private static final ClientErrorCodeAndText REFUSAL = new ClientErrorCodeAndText(ErrorCode.RESOURCES_EXHAUSTED, "no room");
+    private static final ClientErrorCodeAndText REFUSAL =
+            new ClientErrorCodeAndText(ErrorCode.RESOURCES_EXHAUSTED, "no room");
 
     private final UnconfirmedSendLog log = new UnconfirmedSendLog(10);
 

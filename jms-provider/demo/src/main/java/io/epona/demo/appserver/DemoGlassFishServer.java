@@ -49,7 +49,8 @@ final class DemoGlassFishServer implements DemoApplicationServer {
     @Override
     public void prepare(ApplicationServerDemoSettings settings) throws IOException, InterruptedException {
         Path domain = directory.resolve(DOMAIN);
-        DirectoryTreeOperations.copy(home.resolve("glassfish").resolve("domains").resolve(DOMAIN), domain);
+        DirectoryTreeOperations.copy(
+                home.resolve("glassfish").resolve("domains").resolve(DOMAIN), domain);
         Files.copy(database.driver(), domain.resolve("lib").resolve("h2.jar"));
         Path file = domain.resolve("config").resolve("domain.xml");
         String configuration = onLoopback(Files.readString(file), FreePortFinder.findConsecutive(PORT_COUNT));
@@ -93,8 +94,8 @@ final class DemoGlassFishServer implements DemoApplicationServer {
                         .toList());
         builder.directory(directory.toFile());
         // It would leave files in the user's home, and among all that is temporary.
-        String own = "-Duser.home=" + directory + " -Djava.io.tmpdir=" + directory + " " + DemoOrdersDatabase.LOOPBACK + " "
-                + options;
+        String own = "-Duser.home=" + directory + " -Djava.io.tmpdir=" + directory + " " + DemoOrdersDatabase.LOOPBACK
+                + " " + options;
         builder.environment()
                 .putAll(Map.of("AS_JAVA", DemoApplicationServer.javaHome(), "JAVA_TOOL_OPTIONS", own, "TERM", "dumb"));
         return builder;

@@ -1,7 +1,7 @@
 package io.epona.demo.appserver;
 
-import io.epona.demo.DemoBrokerProcess;
 import io.epona.demo.ConditionPoller;
+import io.epona.demo.DemoBrokerProcess;
 import io.epona.demo.DirectoryTreeOperations;
 import io.epona.demo.FreePortFinder;
 import io.epona.jms.EponaConnectionFactory;
@@ -75,8 +75,8 @@ public final class DemoOrderProcessingScenario implements Closeable {
 
     /** Starts the broker, also again, on the same port. */
     public void startBroker() throws IOException, InterruptedException {
-        broker = DemoBrokerProcess.start(
-                        new DemoBrokerProcess.Launch(settings.mainClass(), directory.resolve("broker"), port, List.of()))
+        broker = DemoBrokerProcess.start(new DemoBrokerProcess.Launch(
+                        settings.mainClass(), directory.resolve("broker"), port, List.of()))
                 .awaitReady();
     }
 

@@ -45,8 +45,9 @@ public final class ScramClient {
         if (!fullNonce.startsWith(nonce) || fullNonce.length() == nonce.length()) {
             throw new ScramException("challenge belongs to another attempt");
         }
-        String withoutProof = "c=" + ScramMessageFields.base64(ScramMessageFields.GS2_HEADER.getBytes(StandardCharsets.US_ASCII))
-                + ",r=" + fullNonce;
+        String withoutProof =
+                "c=" + ScramMessageFields.base64(ScramMessageFields.GS2_HEADER.getBytes(StandardCharsets.US_ASCII))
+                        + ",r=" + fullNonce;
         authMessage = firstBare + "," + challenge + "," + withoutProof;
         ScramKeys keys = source.keys(salt, iterations);
         serverKey = keys.serverKey();

@@ -13,7 +13,8 @@ public final class ScramKeys {
     /** Derives the keys, which takes milliseconds for thousands of iterations. */
     public static ScramKeys derive(char[] password, byte[] salt, int iterations) {
         byte[] salted = ScramCryptoFunctions.salted(password, salt, iterations);
-        return new ScramKeys(ScramCryptoFunctions.hmac(salted, "Client Key"), ScramCryptoFunctions.hmac(salted, "Server Key"));
+        return new ScramKeys(
+                ScramCryptoFunctions.hmac(salted, "Client Key"), ScramCryptoFunctions.hmac(salted, "Server Key"));
     }
 
     byte[] clientKey() {

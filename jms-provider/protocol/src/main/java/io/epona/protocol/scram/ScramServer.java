@@ -62,8 +62,11 @@ public final class ScramServer {
             throw new ScramException("proof has a wrong length: length=" + proof.length);
         }
         String authMessage = clientFirstBare + "," + challenge + ",c=" + binding + ",r=" + nonce;
-        byte[] clientKey = ScramCryptoFunctions.xor(proof, ScramCryptoFunctions.hmac(verifier.storedKey(), authMessage));
+        byte[] clientKey =
+                ScramCryptoFunctions.xor(proof, ScramCryptoFunctions.hmac(verifier.storedKey(), authMessage));
         boolean isRight = MessageDigest.isEqual(ScramCryptoFunctions.hash(clientKey), verifier.storedKey());
-        return isRight ? "v=" + ScramMessageFields.base64(ScramCryptoFunctions.hmac(verifier.serverKey(), authMessage)) : null;
+        return isRight
+                ? "v=" + ScramMessageFields.base64(ScramCryptoFunctions.hmac(verifier.serverKey(), authMessage))
+                : null;
     }
 }

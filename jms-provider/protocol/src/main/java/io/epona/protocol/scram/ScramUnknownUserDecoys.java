@@ -22,6 +22,9 @@ public final class ScramUnknownUserDecoys {
         byte[] salt = Arrays.copyOf(ScramCryptoFunctions.hmac(secret, "salt " + user), ScramVerifier.SALT_LENGTH);
         // Nobody knows the key that has this hash.
         return new ScramVerifier(
-                iterations, salt, ScramCryptoFunctions.hmac(secret, "stored " + user), new byte[ScramCryptoFunctions.LENGTH]);
+                iterations,
+                salt,
+                ScramCryptoFunctions.hmac(secret, "stored " + user),
+                new byte[ScramCryptoFunctions.LENGTH]);
     }
 }

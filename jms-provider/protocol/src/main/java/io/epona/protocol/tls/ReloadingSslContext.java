@@ -38,7 +38,8 @@ final class ReloadingSslContext extends SSLContext {
 
         private SSLContext read() throws TlsException {
             boolean asks = settings.clients() != ClientCertificates.NONE;
-            return ClientTls.context(settings.files(), asks ? ExplainingCertificateVerifier.read(settings.files()) : null);
+            return ClientTls.context(
+                    settings.files(), asks ? ExplainingCertificateVerifier.read(settings.files()) : null);
         }
 
         synchronized SSLContext context() {

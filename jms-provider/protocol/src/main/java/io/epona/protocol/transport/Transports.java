@@ -51,7 +51,8 @@ public final class Transports {
      *
      * @param budgets for the links that it accepts; null for none
      */
-    public record Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners, SocketResourceBudgets budgets) {
+    public record Endpoint(
+            EventLoop loop, Function<FrameLink, FrameListener> listeners, SocketResourceBudgets budgets) {
         /** Without budgets. */
         public Endpoint(EventLoop loop, Function<FrameLink, FrameListener> listeners) {
             this(loop, listeners, null);

@@ -31,6 +31,7 @@ class PemPrivateKeyParserTest {
 
     @Test
     void shouldNotDecryptWithAnotherPassword() {
-        assertThrows(GeneralSecurityException.class, () -> PemPrivateKeyParser.decrypted(ENCRYPTED, "Secret".toCharArray()));
+        assertThrows(
+                GeneralSecurityException.class, () -> PemPrivateKeyParser.decrypted(ENCRYPTED, "Secret".toCharArray()));
     }
 }

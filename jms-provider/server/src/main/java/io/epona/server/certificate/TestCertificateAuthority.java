@@ -91,7 +91,8 @@ final class TestCertificateAuthority {
             for (Certificate each : keys.getCertificateChain(ISSUED)) {
                 text.append(pem("CERTIFICATE", each.getEncoded()));
             }
-            byte[] key = keys.getKey(ISSUED, KeytoolRunner.PASSWORD.toCharArray()).getEncoded();
+            byte[] key =
+                    keys.getKey(ISSUED, KeytoolRunner.PASSWORD.toCharArray()).getEncoded();
             return write(file, text + pem("PRIVATE KEY", key), OWNER_ONLY);
         });
     }

@@ -1,8 +1,8 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.server.monitor.ClusterStatusJsonFields;
 import io.epona.server.monitor.ClusterHealthFindings;
+import io.epona.server.monitor.ClusterStatusJsonFields;
 import io.epona.server.text.CliTextTable;
 import java.io.PrintWriter;
 

@@ -69,7 +69,8 @@ public final class ServerConfiguration {
             throw unknown(entry, Arrays.stream(ConfigKey.values()).map(ConfigKey::key));
         }
         String pattern = entry.key().substring(DESTINATIONS.length(), lastDot);
-        Optional<DestinationConfigKey> key = DestinationConfigKey.named(entry.key().substring(lastDot + 1));
+        Optional<DestinationConfigKey> key =
+                DestinationConfigKey.named(entry.key().substring(lastDot + 1));
         if (key.isEmpty()) {
             String prefix = DESTINATIONS + pattern + ".";
             throw unknown(entry, Arrays.stream(DestinationConfigKey.values()).map(each -> prefix + each.key()));

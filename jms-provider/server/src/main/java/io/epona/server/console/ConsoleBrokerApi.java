@@ -1,9 +1,9 @@
 package io.epona.server.console;
 
 import io.epona.server.BuildVersion;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.monitor.HealthFinding;
 import jakarta.jms.JMSException;

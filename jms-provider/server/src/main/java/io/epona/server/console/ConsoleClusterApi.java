@@ -4,9 +4,9 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cluster.LeadershipTransferResult;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.monitor.ClusterStatusJsonFields;
 import jakarta.jms.JMSException;
 import java.time.Duration;
@@ -31,7 +31,9 @@ final class ConsoleClusterApi {
             throw e;
         }
         LeadershipTransferResult succession = LeadershipTransferResult.await(
-                        former, () -> Optional.of(request.cluster()), Duration.ofMillis(LeadershipTransferResult.TIMEOUT_MS))
+                        former,
+                        () -> Optional.of(request.cluster()),
+                        Duration.ofMillis(LeadershipTransferResult.TIMEOUT_MS))
                 .orElseThrow(() -> new HttpException(
                         HttpException.UNAVAILABLE,
                         "leader stepped down, but no new leader is known yet: waitedMs="

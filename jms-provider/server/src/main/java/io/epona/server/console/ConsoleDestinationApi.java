@@ -4,9 +4,9 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.server.console.DestinationRateTracker.Row;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpUserBrokerConnection;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -26,7 +26,8 @@ final class ConsoleDestinationApi {
     private static final int MAX_ROWS = 1_000;
     private static final int MAX_OFFSET = 1_000_000;
 
-    private final Map<HttpUserBrokerConnection, DestinationRateTracker> traffic = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<HttpUserBrokerConnection, DestinationRateTracker> traffic =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         HttpUserBrokerConnection login = request.login();

@@ -4,9 +4,9 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.text.TimeArgumentParser;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpUserBrokerConnection;
 import io.epona.server.message.DeadLetterRedrive;
 import io.epona.server.message.MessageBodyFormat;
@@ -130,7 +130,8 @@ final class ConsoleMessageApi {
         } catch (IllegalArgumentException e) {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }
-        return HttpHandlerResponse.json(Map.of("replayed", request.login().admin().replay(replay, count -> {})));
+        return HttpHandlerResponse.json(
+                Map.of("replayed", request.login().admin().replay(replay, count -> {})));
     }
 
     static HttpHandlerResponse handled(String verb, MessagesHandled handled) {

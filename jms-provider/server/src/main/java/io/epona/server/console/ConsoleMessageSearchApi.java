@@ -1,9 +1,9 @@
 package io.epona.server.console;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.message.HistorySearchArgument;
 import jakarta.jms.JMSException;
 import java.time.InstantSource;

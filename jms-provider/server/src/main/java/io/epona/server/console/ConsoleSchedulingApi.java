@@ -3,9 +3,9 @@ package io.epona.server.console;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.text.Beginning;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.subscription.DurableSubscriptionRequest;
 import io.epona.server.text.DueTimeParser;
 import jakarta.jms.Connection;
@@ -37,7 +37,8 @@ final class ConsoleSchedulingApi {
                 request.login()
                         .admin()
                         .delayed(queue)
-                        .reschedule(ConsoleMessageApi.selectorOfChange(request), due, EponaAdmin.NO_LIMIT, count -> {}));
+                        .reschedule(
+                                ConsoleMessageApi.selectorOfChange(request), due, EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     HttpHandlerResponse cancel(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -2,9 +2,9 @@ package io.epona.server.console;
 
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
+import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.http.HttpException;
 import io.epona.server.transaction.XaAdminClient;
 import jakarta.jms.JMSException;
 import java.util.Map;

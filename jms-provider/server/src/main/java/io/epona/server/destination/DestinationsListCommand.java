@@ -48,7 +48,8 @@ final class DestinationsListCommand implements Callable<Integer>, VerboseCommand
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
-                admin.forEachDestination(pattern, info -> out.println(JsonWriter.of(DestinationDisplayFields.of(info))));
+                admin.forEachDestination(
+                        pattern, info -> out.println(JsonWriter.of(DestinationDisplayFields.of(info))));
             } else {
                 printTable(admin, out);
             }

@@ -87,6 +87,7 @@ final class DestinationsStatsCommand implements Callable<Integer>, VerboseComman
     }
 
     private void print(PrintWriter out, Map<String, Object> fields) {
-        out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(DestinationDisplayFields.flatten(fields)));
+        out.println(
+                options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(DestinationDisplayFields.flatten(fields)));
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.server.http;
 
-import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import java.util.LinkedHashMap;

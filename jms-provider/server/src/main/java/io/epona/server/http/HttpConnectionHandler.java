@@ -101,7 +101,10 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
                     .execute(() ->
                             run(context, response, () -> pages.respond(request, call.hasBody(), address, response)));
         } catch (RejectedExecutionException e) {
-            reject(context, response, HttpHandlerResponse.error(HttpException.UNAVAILABLE, "too many concurrent requests"));
+            reject(
+                    context,
+                    response,
+                    HttpHandlerResponse.error(HttpException.UNAVAILABLE, "too many concurrent requests"));
             return;
         }
         // Set last: if anything above throws, the idle timeout still closes the socket.

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param streams a permit for each streamed response, which blocks a thread while its client is slow
  * @param bufferedBytes a permit for each byte of a complete response that the socket has not accepted yet
  */
-record HttpHandlerPool(HttpRouteCategory workload, ThreadPoolExecutor threads, Semaphore streams, Semaphore bufferedBytes) {
+record HttpHandlerPool(
+        HttpRouteCategory workload, ThreadPoolExecutor threads, Semaphore streams, Semaphore bufferedBytes) {
     private static final int QUEUE_LIMIT = 256;
     private static final int BUFFERED_LIMIT = 8 << 20;
     private static final int THREAD_IDLE_S = 10;

@@ -28,7 +28,8 @@ public final class HttpHandlerRequest implements AutoCloseable {
      * @param address the client's address
      * @throws HttpException if the target is malformed
      */
-    HttpHandlerRequest(String target, HttpHeaders headers, String address, HttpUserConnectionCache logins) throws HttpException {
+    HttpHandlerRequest(String target, HttpHeaders headers, String address, HttpUserConnectionCache logins)
+            throws HttpException {
         this.headers = headers;
         this.address = address;
         this.logins = logins;

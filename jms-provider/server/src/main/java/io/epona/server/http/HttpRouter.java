@@ -69,7 +69,8 @@ final class HttpRouter implements AutoCloseable {
         } catch (HttpException e) {
             failure = e;
         } catch (JMSException e) {
-            failure = HttpUserConnectionCache.toHttpException(e, http.headers().contains(HttpHeaderNames.AUTHORIZATION));
+            failure =
+                    HttpUserConnectionCache.toHttpException(e, http.headers().contains(HttpHeaderNames.AUTHORIZATION));
         } catch (HttpResponseWriter.CancelledException e) {
             failure = new HttpException(HttpException.UNAVAILABLE, e.getMessage());
         } catch (Throwable e) {

@@ -80,7 +80,8 @@ final class HttpUserConnectionCache implements AutoCloseable {
         throttle.check(address, credentials.user());
         try {
             String uri = "vm://" + vmName + "/" + address + "?resumeTimeoutMs=1000";
-            HttpUserBrokerConnection login = new HttpUserBrokerConnection(uri, credentials.user(), credentials.password());
+            HttpUserBrokerConnection login =
+                    new HttpUserBrokerConnection(uri, credentials.user(), credentials.password());
             throttle.onSuccess(address, credentials.user());
             return login;
         } catch (JMSException e) {

@@ -4,9 +4,9 @@ import io.epona.broker.offline.InvalidImportMessageException;
 import io.epona.broker.offline.MessageImportEncoder;
 import io.epona.journal.JournalFailedException;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.MessageProgressMeter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -69,7 +69,8 @@ final class ExportFileImporter {
         return failure == null;
     }
 
-    private void addAll() throws MalformedImportLineException, InvalidImportMessageException, IOException, JMSException {
+    private void addAll()
+            throws MalformedImportLineException, InvalidImportMessageException, IOException, JMSException {
         while (source.lineNumber() + 1 < fromLine && source.skip()) {
             continue;
         }
@@ -111,7 +112,8 @@ final class ExportFileImporter {
 
     /** Describes the failure in one line. */
     String problem() {
-        boolean isBadLine = failure instanceof MalformedImportLineException || failure instanceof InvalidImportMessageException;
+        boolean isBadLine =
+                failure instanceof MalformedImportLineException || failure instanceof InvalidImportMessageException;
         return (isBadLine ? "import stopped at an invalid line: line=" : "import is incomplete: nearLine=")
                 + source.lineNumber() + " imported=" + target.confirmedCount() + " cause="
                 + CommandErrorReporter.cause(failure);

@@ -1,12 +1,12 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalDamagedRange;
-import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
-import io.epona.journal.JournalRecordView;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import java.io.PrintWriter;
@@ -29,7 +29,12 @@ final class JournalDump implements JournalVisitor {
     private Set<String> types = Set.of();
     private boolean isDamaged;
 
-    JournalDump(ReadOnlyJournalInspector inspection, PrintWriter out, PrintWriter err, boolean isJson, JournalEffectDescriber reader) {
+    JournalDump(
+            ReadOnlyJournalInspector inspection,
+            PrintWriter out,
+            PrintWriter err,
+            boolean isJson,
+            JournalEffectDescriber reader) {
         this.inspection = inspection;
         this.out = out;
         this.err = err;
@@ -104,8 +109,8 @@ final class JournalDump implements JournalVisitor {
     @Override
     public void onLost(JournalRecordView view, boolean isIntact) {
         if (isSelected(view, JournalEffectDescriber.typeName(view))) {
-            err.println("lost record: position=" + view.position() + " type=" + JournalEffectDescriber.typeName(view) + " intact="
-                    + isIntact);
+            err.println("lost record: position=" + view.position() + " type=" + JournalEffectDescriber.typeName(view)
+                    + " intact=" + isIntact);
         }
     }
 }

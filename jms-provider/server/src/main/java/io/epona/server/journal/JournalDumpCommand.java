@@ -2,15 +2,15 @@ package io.epona.server.journal;
 
 import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.journal.JournalEndState;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.TypoCorrection;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,7 +75,8 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
         PrintWriter err = spec.commandLine().getErr();
         ReadOnlyJournalInspector inspection = source.open();
         try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
-            JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), new JournalEffectDescriber(withBodies));
+            JournalDump dump =
+                    new JournalDump(inspection, out, err, source.isJson(), new JournalEffectDescriber(withBodies));
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEndState end = inspection.read(dump);
             if (JournalReportFormat.isTorn(end)) {

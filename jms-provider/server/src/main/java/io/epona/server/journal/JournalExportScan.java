@@ -1,14 +1,14 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalEffectDescription;
-import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalContentSummary;
+import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.inspect.QueueContentSummary;
 import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
-import io.epona.journal.JournalVisitor;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalVisitor;
 import io.epona.server.text.KeyValueFormat;
 import java.io.PrintWriter;
 import java.util.ArrayList;

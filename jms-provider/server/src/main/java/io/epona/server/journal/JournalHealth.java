@@ -3,9 +3,9 @@ package io.epona.server.journal;
 import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.broker.recovery.OfflineConsistencyCheck;
 import io.epona.journal.JournalCheckpoint;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.ReadOnlyJournalInspector;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -29,7 +29,8 @@ public record JournalHealth(long length, long neededLength, long messages, int d
     public static JournalHealth of(Path directory, PrintWriter err) throws IOException, JournalOpenException {
         ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(directory);
         JournalScanProgress progress = new JournalScanProgress(err, inspection);
-        JournalStatistics statistics = new IntactJournalGroupReader(inspection).read(() -> new JournalStatistics(progress));
+        JournalStatistics statistics =
+                new IntactJournalGroupReader(inspection).read(() -> new JournalStatistics(progress));
         boolean isCheckpointDamaged =
                 inspection.checkpoint().map(JournalCheckpoint::isDamaged).orElse(false);
         int damageCount = statistics.damageCount() > 0

@@ -2,15 +2,15 @@ package io.epona.server.journal;
 
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
+import io.epona.server.text.CliMessageBodySource;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
-import io.epona.server.text.CliMessageBodySource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -106,7 +106,9 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
 
     private ExportFileReader source() throws IOException {
         return new ExportFileReader(
-                file == null ? CliMessageBodySource.input(CliStandardStreams.of(spec).in()) : CliMessageBodySource.file(file));
+                file == null
+                        ? CliMessageBodySource.input(CliStandardStreams.of(spec).in())
+                        : CliMessageBodySource.file(file));
     }
 
     private boolean importTo(ExportFileImporter messages) throws CommandFailedException, IOException, JMSException {

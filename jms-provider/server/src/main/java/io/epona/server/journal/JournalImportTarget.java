@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.broker.offline.InvalidImportMessageException;
 import io.epona.broker.offline.ImportedMessage;
+import io.epona.broker.offline.InvalidImportMessageException;
 import io.epona.broker.offline.OfflineMessageImporter;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.journal.JournalCorruptException;

@@ -6,9 +6,9 @@ import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.broker.recovery.OfflineConsistencyCheck;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -97,7 +97,9 @@ final class JournalRepair {
             noteShortFiles(journal);
             if (!isDamaged()) {
                 // Segments missing at either end leave no damaged region, so only the audit detects them.
-                OfflineConsistencyCheck.of(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
+                OfflineConsistencyCheck.of(segments)
+                        .problems()
+                        .forEach(problem -> notes.add("in the original: " + problem));
             }
             copy(groups, new JournalScanProgress(err, inspection, "copied"));
         }
@@ -169,7 +171,8 @@ final class JournalRepair {
         }
     }
 
-    private void copy(IntactJournalGroupReader groups, JournalScanProgress copying) throws IOException, JournalOpenException {
+    private void copy(IntactJournalGroupReader groups, JournalScanProgress copying)
+            throws IOException, JournalOpenException {
         try (JournalRepairCopier copy =
                 new JournalRepairCopier(target.resolve(UNFINISHED), verification.content(), copying::at)) {
             copy.restoreNames();

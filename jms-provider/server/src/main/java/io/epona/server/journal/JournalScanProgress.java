@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.ReadOnlyJournalInspector;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

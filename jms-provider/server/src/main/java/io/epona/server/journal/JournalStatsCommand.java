@@ -2,14 +2,14 @@ package io.epona.server.journal;
 
 import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.journal.JournalEndState;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
+import io.epona.server.shell.CliVersionProvider;
+import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;

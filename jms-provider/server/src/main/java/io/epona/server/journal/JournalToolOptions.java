@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalEffectDescription;
-import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalContentSummary;
+import io.epona.broker.inspect.JournalEffectDescriber;
+import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.JournalDamagedRange;
-import io.epona.journal.JournalVisitor;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalVisitor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -96,8 +96,8 @@ final class JournalVerification implements JournalVisitor {
 
     @Override
     public void onLost(JournalRecordView view, boolean isIntact) {
-        LostJournalRecord record =
-                new LostJournalRecord(view.position(), isIntact, isIntact ? reader.describe(view) : describeDamaged(view));
+        LostJournalRecord record = new LostJournalRecord(
+                view.position(), isIntact, isIntact ? reader.describe(view) : describeDamaged(view));
         if (latest.addLost(record)) {
             for (long number : record.containedMessage()) {
                 lostMessages.computeIfAbsent(number, key -> new ArrayList<>()).add(record);

@@ -6,15 +6,15 @@ import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -84,8 +84,9 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
         JournalEndState end = groups.end();
         Optional<JournalCheckpoint> checkpoint = inspection.checkpoint();
         // Skip the audit if there is damage: the findings are more detailed than a recovery error.
-        OfflineConsistencyCheck audit =
-                verification.findings().isEmpty() ? OfflineConsistencyCheck.of(source.path()) : new OfflineConsistencyCheck(false, List.of());
+        OfflineConsistencyCheck audit = verification.findings().isEmpty()
+                ? OfflineConsistencyCheck.of(source.path())
+                : new OfflineConsistencyCheck(false, List.of());
         boolean isOk = verification.findings().isEmpty()
                 && verification.damagedMessages().isEmpty()
                 && audit.problems().isEmpty()
@@ -107,8 +108,8 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     /** A segment with a damaged header cannot be read, and the other segments cannot be ordered without it. */
     private void printUnreadable(JournalCorruptException e, PrintWriter out) {
         if (source.isJson()) {
-            JournalDamagedRange damage =
-                    new JournalDamagedRange(CommandErrorReporter.cause(e), e.file(), e.offset(), e.position(), e.position());
+            JournalDamagedRange damage = new JournalDamagedRange(
+                    CommandErrorReporter.cause(e), e.file(), e.offset(), e.position(), e.position());
             Map<String, Object> report = new LinkedHashMap<>();
             report.put("ok", false);
             report.put("isReadable", false);

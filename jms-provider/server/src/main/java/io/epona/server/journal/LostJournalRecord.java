@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.inspect.JournalContentSummary;
+import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.inspect.QueueContentSummary;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

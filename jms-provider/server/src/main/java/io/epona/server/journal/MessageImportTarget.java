@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.broker.offline.InvalidImportMessageException;
 import io.epona.broker.offline.ImportedMessage;
+import io.epona.broker.offline.InvalidImportMessageException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 

@@ -143,7 +143,12 @@ final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
         Instant start = from == null ? Instant.EPOCH : time("--from", from, now);
         Instant end = to == null ? null : time("--to", to, now);
         return new Replay(
-                !isTopic, name, start, end, selector, target == null ? name : AdminCommandOptions.queueName(toUri(target)));
+                !isTopic,
+                name,
+                start,
+                end,
+                selector,
+                target == null ? name : AdminCommandOptions.queueName(toUri(target)));
     }
 
     /** {@code --to-queue} is always a queue, so its scheme is optional. */

@@ -2,14 +2,14 @@ package io.epona.server.message;
 
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliInterruptHook;
+import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.CliInterruptHook;
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliMessageBodySource;
 import jakarta.jms.Connection;

@@ -39,7 +39,9 @@ public final class ClusterStatusJsonFields {
                 view.members().stream().map(member -> of(view, member)).toList());
         fields.put(
                 "findings",
-                ClusterHealthFindings.in(view).stream().map(HealthFinding::fields).toList());
+                ClusterHealthFindings.in(view).stream()
+                        .map(HealthFinding::fields)
+                        .toList());
         return fields;
     }
 

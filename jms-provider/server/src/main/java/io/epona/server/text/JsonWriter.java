@@ -52,7 +52,8 @@ public final class JsonWriter {
         } else if (isLiteral(value)) {
             out.write(String.valueOf(value));
         } else {
-            LazilyGeneratedText text = value instanceof LazilyGeneratedText streamed ? streamed : LazilyGeneratedText.of(value.toString());
+            LazilyGeneratedText text =
+                    value instanceof LazilyGeneratedText streamed ? streamed : LazilyGeneratedText.of(value.toString());
             out.write("\"");
             text.writeTo((part, offset, length) -> escape(part, offset, offset + length, out));
             out.write("\"");

@@ -48,8 +48,8 @@ class TlsFilesTest {
         authority = TestCertificateAuthority.in(directory);
         ec = Files.readString(authority.issue("ec", "CN=ec", 2, "-groupname", "secp256r1"));
         rsa = Files.readString(authority.issue("rsa", "CN=rsa", 2, "-keyalg", "RSA", "-keysize", "2048"));
-        password =
-                Files.writeString(directory.resolve("password"), KeytoolRunner.PASSWORD + "\nwhat follows is for people\n");
+        password = Files.writeString(
+                directory.resolve("password"), KeytoolRunner.PASSWORD + "\nwhat follows is for people\n");
     }
 
     private static Path file(String name, String text) throws Exception {

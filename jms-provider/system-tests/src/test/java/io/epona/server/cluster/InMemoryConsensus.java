@@ -1,10 +1,10 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
+import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;

@@ -17,7 +17,8 @@ import java.util.stream.LongStream;
 final class FaultModelRun {
     /** Without the settings that would apply to the ledger's queues, too. */
     private static final Set<ModelTestFeature> FEATURES = ProcessDriver.FEATURES.stream()
-            .filter(feature -> feature != ModelTestFeature.PATTERN_SETTINGS && feature != ModelTestFeature.NO_AUTO_CREATE)
+            .filter(feature ->
+                    feature != ModelTestFeature.PATTERN_SETTINGS && feature != ModelTestFeature.NO_AUTO_CREATE)
             .collect(Collectors.toUnmodifiableSet());
 
     private static final int OPERATIONS_PER_FAULT = 12;
@@ -29,7 +30,8 @@ final class FaultModelRun {
     /** The first seed from this one on whose model has both restarts and crashes, so that it meets faults. */
     static long nextSeed(long first) {
         return LongStream.iterate(first, seed -> seed + 1)
-                .filter(seed -> featuresOf(seed).containsAll(Set.of(ModelTestFeature.RESTARTS, ModelTestFeature.CRASHES)))
+                .filter(seed ->
+                        featuresOf(seed).containsAll(Set.of(ModelTestFeature.RESTARTS, ModelTestFeature.CRASHES)))
                 .findFirst()
                 .orElseThrow();
     }

@@ -6,13 +6,13 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
-import io.epona.testing.driver.ModelTestAdminDriver;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestObservedDestination;
-import io.epona.testing.driver.ModelTestBrokerResponse;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelScheduleSpec;
+import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ModelTestAdminDriver;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestObservedDestination;
 import jakarta.jms.Connection;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -79,7 +79,8 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
+    public ModelTestBrokerResponse move(
+            ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         return JmsCall.count(() -> admin.move(queue.name(), target.name(), selector.text(), limit, NO_PROGRESS)
                 .count());
     }
@@ -132,7 +133,8 @@ final class JmsAdmin implements ModelTestAdminDriver {
             }
             states.put(
                     new ModelDestinationName(info.name(), !info.isQueue()),
-                    new ModelTestObservedDestination(info.messages(), info.inFlight(), info.delayed(), info.properties()));
+                    new ModelTestObservedDestination(
+                            info.messages(), info.inFlight(), info.delayed(), info.properties()));
         }
         return states;
     }

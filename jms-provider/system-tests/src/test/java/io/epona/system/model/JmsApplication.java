@@ -50,7 +50,8 @@ final class JmsApplication implements AutoCloseable {
         resource = xa.getXAResource();
         sessions.put(ModelSessionId.Mode.XA, xa);
         sessions.put(ModelSessionId.Mode.TRANSACTED, connection.createSession(Session.SESSION_TRANSACTED));
-        sessions.put(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE, connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE));
+        sessions.put(
+                ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE, connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE));
         connection.start();
     }
 

@@ -2,16 +2,16 @@ package io.epona.system.model;
 
 import io.epona.jms.EponaJms;
 import io.epona.server.cli.CliRun;
-import io.epona.testing.driver.ModelTestClientDriver;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ModelXaBranchDecision;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -165,7 +165,9 @@ final class JmsClients implements ModelTestClientDriver {
         String xid = JmsApplication.xid(branch).toString();
         CliRun decided = CliRun.run("", "tx", verb, xid, "--url", broker.uri());
         JmsCall.attempt(() -> operator.resource().forget(JmsApplication.xid(branch)));
-        return decided.exitCode() == 0 ? ModelTestBrokerResponse.ACCEPTED : ModelTestBrokerResponse.rejected(decided.toString());
+        return decided.exitCode() == 0
+                ? ModelTestBrokerResponse.ACCEPTED
+                : ModelTestBrokerResponse.rejected(decided.toString());
     }
 
     @Override
@@ -289,7 +291,8 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public List<ModelTestObservedDelivery> load(List<ModelTestObservedDelivery> loaded, ModelSessionId session, int consumer) {
+    public List<ModelTestObservedDelivery> load(
+            List<ModelTestObservedDelivery> loaded, ModelSessionId session, int consumer) {
         throw unsupported(ModelTestFeature.CONNECTION_CONSUMERS);
     }
 

@@ -17,7 +17,8 @@ class ProcessModelSystemTest {
 
     @Test
     void shouldMatchTheModel(@TempDir Path directory) {
-        new ModelTestRunner(setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
+        new ModelTestRunner(
+                        setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
                 .runSeeds(SEED_COUNT);
     }
 }
