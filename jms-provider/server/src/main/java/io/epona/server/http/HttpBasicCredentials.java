@@ -34,6 +34,6 @@ record HttpBasicCredentials(String user, String password) {
 
     @Override
     public String toString() {
-        return "BasicCredentials{user=" + user + "}";
+        return "HttpBasicCredentials{user=" + user + "}";
     }
 }

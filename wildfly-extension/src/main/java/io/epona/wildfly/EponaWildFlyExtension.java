@@ -29,7 +29,7 @@ import org.jboss.staxmapper.XMLExtendedStreamReader;
 import org.jboss.staxmapper.XMLExtendedStreamWriter;
 
 /** The subsystem {@code epona}. It has no attributes, and only adds the {@code WildFlyJmsDefinitionProcessor}. */
-public final class EponaExtension implements Extension {
+public final class EponaWildFlyExtension implements Extension {
     private static final String NAME = "epona";
     private static final String NAMESPACE = "urn:io.epona:wildfly:1.0";
     private static final PathElement PATH = PathElement.pathElement("subsystem", NAME);
