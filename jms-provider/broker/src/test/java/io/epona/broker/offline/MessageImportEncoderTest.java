@@ -31,7 +31,7 @@ class MessageImportEncoderTest {
     void shouldNameTheInvalidField() {
         assertEquals("field is missing: field=destination", problem(fields("destination", null)));
         assertEquals("field is missing: field=bodyKind", problem(fields("bodyKind", null)));
-        assertEquals("kind of a body is unknown: bodyKind=poem", problem(fields("bodyKind", "poem")));
+        assertEquals("body kind is unknown: bodyKind=poem", problem(fields("bodyKind", "poem")));
         assertEquals(
                 "destination must be queue://name or topic://name: field=replyTo",
                 problem(fields("replyTo", "orders")));

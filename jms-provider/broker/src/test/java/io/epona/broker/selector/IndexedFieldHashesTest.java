@@ -99,7 +99,7 @@ class IndexedFieldHashesTest {
         return MessageSelector.parse(selector)
                 .requiredEqualities(name -> name.length() == 1)
                 .toString()
-                .replace("Equality", "");
+                .replace(SelectorEqualityCondition.class.getSimpleName(), "");
     }
 
     @Test
