@@ -117,6 +117,8 @@ final class MessageLedger {
         private SimulatedSession lastHolder;
         /** Whether a prepared, undecided branch has consumed it. */
         private boolean isLocked;
+        /** The last session whose branch, having consumed it, the broker may roll back by itself. */
+        private SimulatedSession rolledBackFrom;
 
         private Copy(Message message, Source source) {
             this.message = message;
@@ -149,6 +151,11 @@ final class MessageLedger {
 
         /** Records that the broker has confirmed the client's claim to the message. */
         void keep(SimulatedSession session) {
+            if (session == rolledBackFrom && holder != null && holder != session && consumed != Outcome.NO) {
+                // 1. The broker rolls the session's branch back, and its response is lost. 2. Another session acknowledges
+                // the message. 3. The claim of a message that is gone is not rejected; the branch's outcome is still rollback.
+                return;
+            }
             check(holder == null || holder == session || !holder.isServed(), "another has it", session);
             holder = session;
             lastHolder = session;
@@ -194,6 +201,12 @@ final class MessageLedger {
                 consumed = Outcome.NO;
                 holder = null;
             }
+        }
+
+        /** Records that the broker may roll back the branch in which a session has consumed the message. */
+        void mayRollBack(SimulatedSession session) {
+            rolledBackFrom = session;
+            leave(session);
         }
 
         /** Records that a client no longer holds the message. */

@@ -69,7 +69,7 @@ final class XaSessionScript implements SessionScript {
         branch.writeEnd(session.wire(), session.number(), isDoomed, deliveries);
         if (isDoomed || isInDanger) {
             // The broker redelivers them to others before the client learns of the rollback.
-            branch.consumed().forEach(each -> each.leave(session));
+            branch.consumed().forEach(each -> each.mayRollBack(session));
         }
     }
 
