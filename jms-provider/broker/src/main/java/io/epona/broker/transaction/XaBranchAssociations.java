@@ -2,6 +2,7 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -177,6 +178,9 @@ public final class XaBranchAssociations {
                 branch.origin().clientId(),
                 branch.origin().connection(),
                 branch.origin().startedMs());
+        // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The broker
+        // restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
+        store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, space.stores().effects());
         undo(branch, code, reason);
     }
 

@@ -260,11 +260,8 @@ public final class XaBranchCompleter {
     }
 
     private void complete(XaBranch branch, BranchOutcome outcome) {
-        long nowMs = store.nowMs();
-        effects.completed(branch.xid(), outcome, nowMs);
+        store.recordOutcome(branch.xid(), outcome, space.stores().effects());
         store.remove(branch);
-        store.outcomes()
-                .put(branch.xid(), outcome, nowMs, space.stores().effects().lastPosition());
     }
 
     private XaBranchResult rollBack(XaBranch branch) {
@@ -311,10 +308,10 @@ public final class XaBranchCompleter {
     }
 
     private XaBranchResult forget(BranchXid xid) {
-        if (store.outcomes().find(xid) == null) {
-            return store.find(xid) == null
-                    ? XaBranchResult.UNKNOWN
-                    : XaBranchResult.protocol("branch is not completed: xid=" + xid);
+        if (store.find(xid) != null) {
+            return XaBranchResult.protocol("branch is not completed: xid=" + xid);
+        } else if (store.outcomes().find(xid) == null) {
+            return XaBranchResult.UNKNOWN;
         }
         store.outcomes().remove(xid);
         effects.forgotten(xid);

@@ -1,6 +1,7 @@
 package io.epona.broker.transaction;
 
 import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget;
@@ -156,6 +157,13 @@ public final class XaBranchStore implements JournaledState {
     /** Notifies the listener of a branch whose prepare has been journaled. */
     void notifyPrepared(XaBranch branch) {
         onPrepared.accept(branch);
+    }
+
+    /** Journals a branch's outcome, which ends the current record group, and remembers it. */
+    void recordOutcome(BranchXid xid, BranchOutcome outcome, JournalEffectWriter effects) {
+        long nowMs = nowMs();
+        new XaBranchRecordEncoder(effects).completed(xid, outcome, nowMs);
+        outcomes.put(xid, outcome, nowMs, effects.lastPosition());
     }
 
     /** Journals a branch's sends and acknowledgements, and its prepare. */

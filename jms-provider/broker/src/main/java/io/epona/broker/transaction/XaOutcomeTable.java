@@ -103,7 +103,10 @@ public final class XaOutcomeTable {
      * which a transaction manager draws the same conclusion.
      */
     void putVolatile(BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long nowMs) {
-        put(new XaOutcomeEntry(xid, outcome, isReadOnly, nowMs, NOWHERE));
+        // A rollback by the broker is journaled already.
+        if (find(xid) == null) {
+            put(new XaOutcomeEntry(xid, outcome, isReadOnly, nowMs, NOWHERE));
+        }
     }
 
     private void put(XaOutcomeEntry entry) {

@@ -58,6 +58,29 @@ class XaRestartTest extends XaTest {
         assertEquals(List.of("2"), drain("in", 1));
     }
 
+    /** The resuming client replays the branch, whose message another consumer has processed since the timeout. */
+    @Test
+    void shouldNotCommitATimedOutBranchAfterARestart() throws Exception {
+        Xid xid = newXid();
+        try (XAConnection connection = connectXa("?prefetchMessages=0")) {
+            XASession session = connection.createXASession();
+            send(session, "in", "1");
+            MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
+            XAResource resource = session.getXAResource();
+            resource.setTransactionTimeout(2);
+            resource.start(xid, XAResource.TMNOFLAGS);
+            assertEquals(List.of("1"), receive(consumer, 1));
+            send(session, "out", "a");
+            resource.end(xid, XAResource.TMSUCCESS);
+            assertEquals(List.of("1"), drain("in", 1));
+
+            restartBroker();
+
+            assertCode(XAException.XA_RBROLLBACK, () -> resource.commit(xid, true));
+            assertEquals(List.of(), browse(session, "out"));
+        }
+    }
+
     @Test
     void shouldRememberOutcomes() throws Exception {
         Xid onePhase = newXid();
