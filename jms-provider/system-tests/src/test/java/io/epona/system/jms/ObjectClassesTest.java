@@ -56,7 +56,7 @@ class ObjectClassesTest extends JmsTest {
         String separator = uri().contains("?") ? "&" : "?";
         send(new Order("by uri"));
         try (JMSContext context = new EponaConnectionFactory(
-                        uri() + separator + "objectClasses=com.acme.**,io.epona.server.jms.*")
+                        uri() + separator + "objectClasses=com.acme.**,io.epona.system.jms.*")
                 .createContext()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("objects"));
             assertEquals(new Order("by uri"), consumer.receiveBody(Order.class, TIMEOUT_MS));
