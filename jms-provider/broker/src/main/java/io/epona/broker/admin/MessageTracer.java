@@ -135,7 +135,7 @@ final class MessageTracer {
     private void emitDeliveryEvents(long position) {
         while (!deliveryEvents.isEmpty() && deliveryEvents.peek().position() <= position) {
             DeliveryTraceEntry memory = deliveryEvents.remove();
-            DeliveryTrace.DeliveryTraceEvent event = memory.event();
+            DeliveryTrace.DeliveryTraceEntry event = memory.event();
             lastEventByQueue.put(event.queue(), memory);
             if (event.name().equals(DeliveryTrace.DELIVERED)) {
                 rows.add(new Row(

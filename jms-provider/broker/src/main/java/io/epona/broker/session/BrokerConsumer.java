@@ -44,7 +44,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private int generation;
     private boolean isClosed;
     /** The trace event shared by all deliveries to this consumer; null before the first delivery. */
-    private DeliveryTrace.DeliveryTraceEvent traceEvent;
+    private DeliveryTrace.DeliveryTraceEntry traceEvent;
 
     private int traceSlot = DeliveryTrace.NOWHERE;
 
@@ -380,7 +380,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
         if (traceEvent == null) {
             traceEvent =
-                    new DeliveryTrace.DeliveryTraceEvent(queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
+                    new DeliveryTrace.DeliveryTraceEntry(queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
         }
         traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(index), traceEvent, traceSlot);
         boolean isAgain = subscription != null && subscription.isHistorical(chunk.number(index));

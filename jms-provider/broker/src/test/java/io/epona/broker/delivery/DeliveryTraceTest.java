@@ -2,7 +2,7 @@ package io.epona.broker.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.delivery.DeliveryTrace.DeliveryTraceEvent;
+import io.epona.broker.delivery.DeliveryTrace.DeliveryTraceEntry;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -45,8 +45,8 @@ class DeliveryTraceTest implements DurabilityListener {
         return new DeliveryTrace(new VolatileJournal(this), () -> 1, new DestinationPolicyResolver(settings), LIMIT);
     }
 
-    private DeliveryTraceEvent consumer(String name) {
-        return new DeliveryTraceEvent(orders.fullName(), DeliveryTrace.DELIVERED, name);
+    private DeliveryTraceEntry consumer(String name) {
+        return new DeliveryTraceEntry(orders.fullName(), DeliveryTrace.DELIVERED, name);
     }
 
     private static List<String> details(DeliveryTrace history, long number) {
@@ -71,7 +71,7 @@ class DeliveryTraceTest implements DurabilityListener {
     @Test
     void shouldRememberManyDeliveriesSettledTogether() {
         DeliveryTrace history = history(Trace.ON);
-        DeliveryTraceEvent first = consumer("first");
+        DeliveryTraceEntry first = consumer("first");
         int place = DeliveryTrace.NOWHERE;
         for (int number = 1; number <= MANY; number++) {
             history.begin(orders, 1 + number / 1_000);
@@ -88,7 +88,7 @@ class DeliveryTraceTest implements DurabilityListener {
     void shouldDistinguishConsumersWhoseHistoryWasEvicted() {
         DeliveryTrace history = history(Trace.ON);
         history.begin(orders, 1);
-        List<DeliveryTraceEvent> consumers =
+        List<DeliveryTraceEntry> consumers =
                 IntStream.range(0, 1_000).mapToObj(i -> consumer("c" + i)).toList();
         int[] places = new int[consumers.size()];
         Arrays.fill(places, DeliveryTrace.NOWHERE);
