@@ -152,8 +152,10 @@ final class MessageLedger {
         /** Records that the broker has confirmed the client's claim to the message. */
         void keep(SimulatedSession session) {
             if (session == rolledBackFrom && holder != null && holder != session && consumed != Outcome.NO) {
-                // 1. The broker rolls the session's branch back, and its response is lost. 2. Another session acknowledges
-                // the message. 3. The claim of a message that is gone is not rejected; the branch's outcome is still rollback.
+                // 1. The broker rolls the session's branch back, and its response is lost. 2. Another session
+                // acknowledges
+                // the message. 3. The claim of a message that is gone is not rejected; the branch's outcome is still
+                // rollback.
                 return;
             }
             check(holder == null || holder == session || !holder.isServed(), "another has it", session);

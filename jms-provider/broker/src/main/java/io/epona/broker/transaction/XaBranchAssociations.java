@@ -178,9 +178,11 @@ public final class XaBranchAssociations {
                 branch.origin().clientId(),
                 branch.origin().connection(),
                 branch.origin().startedMs());
-        // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The broker
+        // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The
+        // broker
         // restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
-        store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, space.stores().effects());
+        store.recordOutcome(
+                branch.xid(), BranchOutcome.ROLLED_BACK, space.stores().effects());
         undo(branch, code, reason);
     }
 

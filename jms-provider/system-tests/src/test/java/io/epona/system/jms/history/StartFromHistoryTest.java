@@ -277,7 +277,9 @@ class StartFromHistoryTest extends SmallSegmentsTest {
         Instant time = later();
         String id = send(5, 8);
         JMSException inUse = assertThrows(JMSException.class, () -> admin.seek("", "reader", "-1h"));
-        assertTrue(inUse.getMessage().contains("EPONA-3001 subscription is in use, close its consumers first"), inUse.getMessage());
+        assertTrue(
+                inUse.getMessage().contains("EPONA-3001 subscription is in use, close its consumers first"),
+                inUse.getMessage());
         consumer.close();
 
         admin.seek("", "reader", "-1h");
