@@ -135,7 +135,7 @@ final class MessageTracer {
     private void emitDeliveryEvents(long position) {
         while (!deliveryEvents.isEmpty() && deliveryEvents.peek().position() <= position) {
             DeliveryTraceEntry memory = deliveryEvents.remove();
-            DeliveryTrace.DeliveryTraceEntry event = memory.event();
+            DeliveryTrace.DeliveryTraceDetail event = memory.event();
             lastEventByQueue.put(event.queue(), memory);
             if (event.name().equals(DeliveryTrace.DELIVERED)) {
                 rows.add(new Row(

@@ -56,7 +56,7 @@ public final class DeliveryTrace {
      * The events that entries refer to, and their reference counts. Keeping the counts in an array avoids a cache miss
      * on one of thousands of event objects each time that an old entry is evicted.
      */
-    private DeliveryTraceEntry[] known = new DeliveryTraceEntry[FIRST_CAPACITY];
+    private DeliveryTraceDetail[] known = new DeliveryTraceDetail[FIRST_CAPACITY];
 
     private int[] uses = new int[FIRST_CAPACITY];
     private final IntArrayList free = new IntArrayList();
@@ -81,13 +81,13 @@ public final class DeliveryTrace {
     }
 
     /** A traced event. One instance serves all deliveries to a consumer. */
-    public static final class DeliveryTraceEntry {
+    public static final class DeliveryTraceDetail {
         private final QueueName queue;
         private final String name;
         private final String detail;
 
         /** @param name {@link #DELIVERED}, or the reason why the messages left the queue */
-        public DeliveryTraceEntry(QueueName queue, String name, String detail) {
+        public DeliveryTraceDetail(QueueName queue, String name, String detail) {
             this.queue = queue;
             this.name = name;
             this.detail = detail;
@@ -115,7 +115,7 @@ public final class DeliveryTrace {
      *
      * @param position the journal's append position at the time
      */
-    public record DeliveryTraceEntry(long number, long timeMs, long position, DeliveryTraceEntry event) {}
+    public record DeliveryTraceEntry(long number, long timeMs, long position, DeliveryTraceDetail event) {}
 
     /** Called before a queue delivers messages. */
     void begin(MessageQueue queue, long newNowMs) {
@@ -130,7 +130,7 @@ public final class DeliveryTrace {
      * @param slot the result of the last call for this event, initially {@link #NOWHERE}. It avoids a cache miss on
      *     the event object
      */
-    public int onDelivered(long number, DeliveryTraceEntry event, int slot) {
+    public int onDelivered(long number, DeliveryTraceDetail event, int slot) {
         if (!isTraced(number)) {
             return slot;
         }
@@ -167,12 +167,12 @@ public final class DeliveryTrace {
         begin(queue, clock.time());
         position = logEnd;
         if (isTraced(number)) {
-            add(number, new DeliveryTraceEntry(queue.fullName(), reason, ""), NOWHERE);
+            add(number, new DeliveryTraceDetail(queue.fullName(), reason, ""), NOWHERE);
         }
     }
 
     /** @return the event's slot */
-    private int add(long number, DeliveryTraceEntry event, int formerPlace) {
+    private int add(long number, DeliveryTraceDetail event, int formerPlace) {
         boolean isKnown = formerPlace != NOWHERE && known[formerPlace] == event;
         int slot = isKnown ? formerPlace : register(event);
         uses[slot]++;
@@ -194,7 +194,7 @@ public final class DeliveryTrace {
         return slot;
     }
 
-    private int register(DeliveryTraceEntry event) {
+    private int register(DeliveryTraceDetail event) {
         if (free.isEmpty() && knownEnd == known.length) {
             known = Arrays.copyOf(known, 2 * knownEnd);
             uses = Arrays.copyOf(uses, 2 * knownEnd);

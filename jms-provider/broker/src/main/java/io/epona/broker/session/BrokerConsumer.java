@@ -44,7 +44,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private int generation;
     private boolean isClosed;
     /** The trace event shared by all deliveries to this consumer; null before the first delivery. */
-    private DeliveryTrace.DeliveryTraceEntry traceEvent;
+    private DeliveryTrace.DeliveryTraceDetail traceEvent;
 
     private int traceSlot = DeliveryTrace.NOWHERE;
 
@@ -379,8 +379,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             sampledNs = System.nanoTime();
         }
         if (traceEvent == null) {
-            traceEvent =
-                    new DeliveryTrace.DeliveryTraceEntry(queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
+            traceEvent = new DeliveryTrace.DeliveryTraceDetail(
+                    queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
         }
         traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(index), traceEvent, traceSlot);
         boolean isAgain = subscription != null && subscription.isHistorical(chunk.number(index));

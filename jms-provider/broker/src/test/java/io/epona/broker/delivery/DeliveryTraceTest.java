@@ -2,7 +2,7 @@ package io.epona.broker.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.delivery.DeliveryTrace.DeliveryTraceEntry;
+import io.epona.broker.delivery.DeliveryTrace.DeliveryTraceDetail;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -45,8 +45,8 @@ class DeliveryTraceTest implements DurabilityListener {
         return new DeliveryTrace(new VolatileJournal(this), () -> 1, new DestinationPolicyResolver(settings), LIMIT);
     }
 
-    private DeliveryTraceEntry consumer(String name) {
-        return new DeliveryTraceEntry(orders.fullName(), DeliveryTrace.DELIVERED, name);
+    private DeliveryTraceDetail consumer(String name) {
+        return new DeliveryTraceDetail(orders.fullName(), DeliveryTrace.DELIVERED, name);
     }
 
     private static List<String> details(DeliveryTrace history, long number) {
@@ -71,7 +71,7 @@ class DeliveryTraceTest implements DurabilityListener {
     @Test
     void shouldRememberManyDeliveriesSettledTogether() {
         DeliveryTrace history = history(Trace.ON);
-        DeliveryTraceEntry first = consumer("first");
+        DeliveryTraceDetail first = consumer("first");
         int place = DeliveryTrace.NOWHERE;
         for (int number = 1; number <= MANY; number++) {
             history.begin(orders, 1 + number / 1_000);
@@ -88,7 +88,7 @@ class DeliveryTraceTest implements DurabilityListener {
     void shouldDistinguishConsumersWhoseHistoryWasEvicted() {
         DeliveryTrace history = history(Trace.ON);
         history.begin(orders, 1);
-        List<DeliveryTraceEntry> consumers =
+        List<DeliveryTraceDetail> consumers =
                 IntStream.range(0, 1_000).mapToObj(i -> consumer("c" + i)).toList();
         int[] places = new int[consumers.size()];
         Arrays.fill(places, DeliveryTrace.NOWHERE);
