@@ -262,10 +262,16 @@ final class BrokerDialer {
 
     /** Whether the peer closed the socket during the TLS handshake, or reset it so early that even the connect failed. */
     private static boolean isDrop(Throwable cause) {
-        return cause instanceof SSLException
-                ? cause.getCause() instanceof IOException && !(cause.getCause() instanceof SSLException)
-                : cause instanceof SocketException
-                        && String.valueOf(cause.getMessage()).contains("reset");
+        if (!(cause instanceof SSLException)) {
+            return cause instanceof SocketException
+                    && String.valueOf(cause.getMessage()).contains("reset");
+        }
+        // Netty wraps a failed write of the handshake in an SSLException of its own.
+        Throwable inner = cause;
+        while (inner instanceof SSLException) {
+            inner = inner.getCause();
+        }
+        return inner instanceof IOException;
     }
 
     private FrameListener connected(int current, FrameLink link) {
