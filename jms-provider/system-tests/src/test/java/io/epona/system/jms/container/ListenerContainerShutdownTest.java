@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +120,11 @@ class ListenerContainerShutdownTest extends JmsTest {
 
         assertTimeoutPreemptively(HANG, container::shutdown);
 
+        // A consumer thread that Spring had scheduled but not started counts as active for a moment after the shutdown.
+        long endNs = System.nanoTime() + HANG.toNanos();
+        while (container.getActiveConsumerCount() > 0 && System.nanoTime() - endNs < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
         assertEquals(0, container.getActiveConsumerCount());
     }
 
