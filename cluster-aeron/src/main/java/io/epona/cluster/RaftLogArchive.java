@@ -9,6 +9,7 @@ import io.aeron.exceptions.AeronException;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
+import io.epona.cluster.log.PurgedRaftSegments;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
@@ -91,13 +92,15 @@ final class RaftLogArchive {
         }
         try (AeronArchive archive = connect()) {
             long log = terms().findLastTermRecordingId();
+            int segmentLength = RaftLogStartupRepair.segmentLength(settings.directory(), log);
             long newStart = AeronArchive.segmentFileBasePosition(
-                    start,
-                    snapshot,
-                    AeronAgentLauncher.LOG_TERM_LENGTH,
-                    RaftLogStartupRepair.segmentLength(settings.directory(), log));
+                    start, snapshot, AeronAgentLauncher.LOG_TERM_LENGTH, segmentLength);
             if (newStart > start) {
-                archive.purgeSegments(log, newStart);
+                PurgedRaftSegments purged = new PurgedRaftSegments(
+                        RaftLogStartupRepair.archive(settings.directory()), log, start, newStart, segmentLength);
+                try (purged) {
+                    archive.purgeSegments(log, newStart);
+                }
                 LOGGER.info("Raft log purged: start={} end={} snapshot={}", start, newStart, snapshot);
                 start = newStart;
             }

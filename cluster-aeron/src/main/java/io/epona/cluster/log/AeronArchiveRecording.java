@@ -29,7 +29,11 @@ record AeronArchiveRecording(Path archive, long id, long start, long stop, Layou
     }
 
     Path segment(long base) {
-        return archive.resolve(id + "-" + base + ".rec");
+        return segment(archive, id, base);
+    }
+
+    static Path segment(Path archive, long recording, long base) {
+        return archive.resolve(recording + "-" + base + ".rec");
     }
 
     /** The bases of the segment files that exist, in ascending order. */

@@ -28,6 +28,7 @@ final class FollowerJournal {
     private final ReplicationBatchReader batch = new ReplicationBatchReader();
     private final JournalRecordView view = new JournalRecordView();
     private final UncommittedJournalTail tail;
+    private final IncrementalJournalSync backgroundSync;
 
     /** @param clock receives the leader's timestamps */
     FollowerJournal(
@@ -41,6 +42,7 @@ final class FollowerJournal {
         this.broker = broker;
         this.progress = progress;
         this.clock = clock;
+        backgroundSync = new IncrementalJournalSync(files);
         tail = new UncommittedJournalTail(files, progress.tailStart());
     }
 
@@ -135,6 +137,7 @@ final class FollowerJournal {
         }
         progress.complete(new JournalEffectSink(files), head);
         files.flush(DurabilityLevel.OS);
+        backgroundSync.onBatch();
         if (unneeded >= 0) {
             files.dropBefore(unneeded);
         }

@@ -35,6 +35,7 @@ final class ReplicatingLeaderJournal implements Journal {
     private final DurabilityListener listener;
     private final Consumer<ReplicatingLeaderJournal> onClose;
     private final long term;
+    private final IncrementalJournalSync backgroundSync;
     private final ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
     private final Queue<ProposedBatch> proposed = new ConcurrentLinkedQueue<>();
     private long sequence;
@@ -79,6 +80,7 @@ final class ReplicatingLeaderJournal implements Journal {
         this.listener = listener;
         this.onClose = onClose;
         this.term = term;
+        backgroundSync = new IncrementalJournalSync(files);
         sealedPosition = files.appendPosition();
         durablePosition = sealedPosition;
         logPosition = progress.logPosition();
@@ -176,6 +178,7 @@ final class ReplicatingLeaderJournal implements Journal {
         durablePosition = agreed.end();
         committedSequence = agreed.sequence();
         listener.onDurable(agreed.end());
+        backgroundSync.onBatch();
     }
 
     /**
