@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="9" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="10" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -66,6 +66,25 @@
             <field name="queue" id="1" type="uint32" />
         </group>
         <data name="message" id="6" type="data" />
+    </sbe:message>
+    <!-- Persistent messages with consecutive numbers and, unless the sequence is 0, consecutive sequences. It stands for a
+         MessageAdded of each or, if relocated, for a MessageRelocated of each, undelivered and due as sent. -->
+    <sbe:message name="MessageBatch" id="21" sinceVersion="10">
+        <!-- CRC-32C from the next field up to the first entry -->
+        <field name="headerChecksum" id="1" type="int32" />
+        <field name="number" id="2" type="int64" />
+        <field name="producerId" id="3" type="int64" />
+        <field name="sequence" id="4" type="int64" />
+        <field name="relocated" id="5" type="uint8" />
+        <group name="targets" id="6" dimensionType="groupSizeEncoding">
+            <field name="queue" id="1" type="uint32" />
+        </group>
+        <group name="entries" id="7" dimensionType="groupSizeEncoding">
+            <field name="checksum" id="1" type="int32" />
+            <!-- The offset in messages at which this one ends -->
+            <field name="end" id="2" type="uint16" />
+        </group>
+        <data name="messages" id="8" type="data" />
     </sbe:message>
     <!-- Messages are no longer in a queue: acknowledged or expired. -->
     <sbe:message name="MessagesRemoved" id="5">

@@ -20,6 +20,11 @@ final class JournalRecordReader {
     private final NioBuffer assembled = new NioBuffer();
     private ByteBuffer assembledBytes;
 
+    // The record that was read last. A caller may keep many values in it, and read it once for each.
+    private long lastPosition = -1;
+    private DirectBuffer lastBuffer;
+    private int lastOffset;
+
     JournalRecordReader(JournalSegmentCatalog catalog, int cacheLength, long journalId) {
         this.catalog = catalog;
         cache = new SegmentBlockCache(catalog, cacheLength);
@@ -33,12 +38,23 @@ final class JournalRecordReader {
     }
 
     void read(long position, JournalRecordView view, long durablePosition) {
+        if (position == lastPosition) {
+            view.point(lastBuffer, lastOffset, position);
+            return;
+        }
+        lastPosition = -1;
         int segment = catalog.indexOf(position);
         if (segment < 0) {
             throw new IllegalArgumentException("position lies in no segment: position=" + position);
         }
         try {
             readFrom(segment, position, view, durablePosition);
+            if (lastBuffer != view.buffer()) {
+                // Skipping a redundant store avoids the garbage collector's write barrier.
+                lastBuffer = view.buffer();
+            }
+            lastOffset = view.offset() - JournalRecordFormat.HEADER_LENGTH;
+            lastPosition = position;
         } catch (IOException e) {
             throw new JournalFailedException(
                     "cannot read a record: segment=" + SegmentHeader.fileName(catalog.base(segment)) + " position="

@@ -62,7 +62,7 @@ public final class JournalRecordView {
     }
 
     /** Points at the record whose header is at an offset. */
-    void point(DirectBuffer newBuffer, int headerOffset, long newPosition) {
+    public void point(DirectBuffer newBuffer, int headerOffset, long newPosition) {
         if (buffer != newBuffer) {
             // Skipping a redundant store avoids the garbage collector's write barrier.
             buffer = newBuffer;

@@ -195,8 +195,10 @@ final class MessageTracer {
             case MessagesReturnedDecoder.TEMPLATE_ID -> addReturned();
             case PendingCommittedDecoder.TEMPLATE_ID -> addCommitted();
             default -> {
-                if (message.wrap(record) && isTracedMessage()) {
-                    addStored();
+                for (boolean isFound = message.wrapCopy(record); isFound; isFound = message.next()) {
+                    if (isTracedMessage()) {
+                        addStored();
+                    }
                 }
             }
         }
@@ -218,7 +220,7 @@ final class MessageTracer {
         PermissionScope destination = destination();
         boolean isNewlyReplayed = copies.isReplayed(encoded) && replayedNumbers.add(message.number());
         if (follow(message.number())) {
-            TracedCopyClassifier.CopyEvent event = copies.classify(record, encoded);
+            TracedCopyClassifier.CopyEvent event = copies.classify(record, message.isAdded(), encoded);
             emit(event.name(), destination, event.detail());
         } else if (isNewlyReplayed) {
             // A subscription's copy keeps the number.

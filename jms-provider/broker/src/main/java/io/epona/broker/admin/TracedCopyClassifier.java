@@ -1,6 +1,5 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
@@ -61,13 +60,13 @@ final class TracedCopyClassifier {
     }
 
     /** Classifies the first record of a message number, in log order. The record's content is invalid afterwards. */
-    CopyEvent classify(JournalRecordView record, EncodedMessage message) {
+    CopyEvent classify(JournalRecordView record, boolean isAdded, EncodedMessage message) {
         boolean wasFirst = isFirst;
         isFirst = false;
         String givenUp = cause.valueOf(message);
         boolean isNewStamp = givenUp != null && seenStamps.add(stampOf(message));
         boolean isReplayed = isReplayed(message);
-        if (record.type() != MessageAddedDecoder.TEMPLATE_ID) {
+        if (!isAdded) {
             // A catch-up writes its copies as compaction does.
             return isReplayed && !message.isForQueue()
                     ? new CopyEvent("replayed", "")

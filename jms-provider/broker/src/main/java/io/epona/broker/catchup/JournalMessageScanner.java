@@ -1,5 +1,6 @@
 package io.epona.broker.catchup;
 
+import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
@@ -49,6 +50,7 @@ public final class JournalMessageScanner {
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
     private long number;
     private long found;
+    private long recordPosition;
     /** Messages with lower numbers may exist only as copies; 0 if copies are not requested. */
     private long copiesEnd;
 
@@ -171,8 +173,14 @@ public final class JournalMessageScanner {
      */
     public boolean next(long last) {
         while (!isAtEnd && !budget.isSpent()) {
+            if (message.hasNext()) {
+                if (isNextInBatch(last)) {
+                    return true;
+                }
+                continue;
+            }
             long position = walk.position();
-            boolean isFound = walk.next(record, budget);
+            boolean isFound = nextRecord();
             if (transaction == NONE && walk.passedNumber() > number) {
                 number = walk.passedNumber();
                 anchor = position;
@@ -190,6 +198,32 @@ public final class JournalMessageScanner {
         return false;
     }
 
+    /** After it has thrown for a damaged batch, the scan continues with the batch's unharmed messages. */
+    private boolean nextRecord() {
+        try {
+            boolean isFound = walk.next(record, budget);
+            recordPosition = isFound ? record.position() : recordPosition;
+            return isFound;
+        } catch (JournalFailedException e) {
+            if (e.isDamage() && transaction == NONE && message.readDamaged(journal, walk.damagedPosition())) {
+                recordPosition = walk.damagedPosition();
+            }
+            throw e;
+        }
+    }
+
+    private boolean isNextInBatch(long last) {
+        if (recordPosition < journal.oldestPosition()) {
+            throw new JournalFailedException("messages were dropped from the log before they were read: position="
+                    + recordPosition + " oldestPosition=" + journal.oldestPosition());
+        }
+        return message.next() && isWanted(last);
+    }
+
+    private boolean isWanted(long last) {
+        return message.isRelocated() ? copiesEnd != 0 && isWantedCopy(last) : pass(message.number(), last);
+    }
+
     private void leave() {
         if (transaction == NONE) {
             isAtEnd = true;
@@ -202,18 +236,15 @@ public final class JournalMessageScanner {
     private boolean isNext(long last) {
         switch (record.type()) {
             case PendingCommittedDecoder.TEMPLATE_ID -> enter(last);
-            case MessageAddedDecoder.TEMPLATE_ID -> {
-                return message.wrap(record) && pass(message.number(), last);
+            case MessageAddedDecoder.TEMPLATE_ID, MessageRelocatedDecoder.TEMPLATE_ID, MessageBatchRecord.TYPE -> {
+                return message.wrapCopy(record) && isWanted(last);
             }
             case PendingAddedDecoder.TEMPLATE_ID -> {
                 if (message.wrap(record)
                         && message.transaction() > firstNumber
                         && transactionStarts.size() < BEGUN_LIMIT) {
-                    transactionStarts.putIfAbsent(message.transaction(), record.position());
+                    transactionStarts.putIfAbsent(message.transaction(), recordPosition);
                 }
-            }
-            case MessageRelocatedDecoder.TEMPLATE_ID -> {
-                return copiesEnd != 0 && message.wrap(record) && isWantedCopy(last);
             }
             default -> {
                 // Other records add no messages.
@@ -235,7 +266,7 @@ public final class JournalMessageScanner {
             transaction = committed.transaction();
             shift = committed.shift();
             returnPosition = walk.position();
-            anchor = record.position();
+            anchor = recordPosition;
             long start = transactionStarts.remove(transaction);
             transactionStart = start == NONE ? history.segments().startFor(transaction - 1) : start;
             walk = pin.walk(transactionStart, anchor, query);
@@ -272,7 +303,7 @@ public final class JournalMessageScanner {
         }
         number = next;
         found = next;
-        anchor = transaction == NONE ? record.position() : anchor;
+        anchor = transaction == NONE ? recordPosition : anchor;
         return !message.isSpilled();
     }
 
@@ -288,12 +319,17 @@ public final class JournalMessageScanner {
 
     /** The current message's journal position. */
     public long position() {
-        return record.position();
+        return recordPosition;
     }
 
     /** The position before which all messages have been returned, except those of transactions committed later. */
     public long readPosition() {
-        return transaction == NONE ? walk.position() : anchor;
+        return transaction == NONE ? unreadPosition() : anchor;
+    }
+
+    /** The position of the first record that has not been read to its end. */
+    private long unreadPosition() {
+        return message.hasNext() ? recordPosition : walk.position();
     }
 
     /**
@@ -302,7 +338,7 @@ public final class JournalMessageScanner {
      * @param position the message's current position
      */
     public boolean isRepeatedAt(long position) {
-        return found < copiesEnd && position > record.position() && position < end;
+        return found < copiesEnd && position > recordPosition && position < end;
     }
 
     /** The number of the last message scanned, wanted or not. */
@@ -333,6 +369,6 @@ public final class JournalMessageScanner {
 
     /** Whether the read position has been dropped from the journal. */
     public boolean isLost() {
-        return !isAtEnd && walk.position() < journal.oldestPosition();
+        return !isAtEnd && unreadPosition() < journal.oldestPosition();
     }
 }

@@ -39,6 +39,7 @@ public final class QueuedMessageReader {
     private final JournalMessageRecord stored = new JournalMessageRecord();
     private final NioBuffer content = new NioBuffer();
     private long position;
+    private long number;
     private DirectBuffer buffer;
     private int offset;
     private int length;
@@ -57,7 +58,7 @@ public final class QueuedMessageReader {
      * @return false if the message is corrupt. It is then reported, and the reader points at a placeholder
      */
     boolean read(QueueEntryChunk chunk, int index) {
-        if (find(chunk.position(index)) && MessageChecksum.matches(checksum, buffer, offset, length)) {
+        if (find(chunk, index) && MessageChecksum.matches(checksum, buffer, offset, length)) {
             return true;
         }
         damage.report(chunk, index);
@@ -67,14 +68,15 @@ public final class QueuedMessageReader {
 
     /** Points at a message that was just verified. The journal must not have been used since. */
     void readAgain(QueueEntryChunk chunk, int index) {
-        if (position != chunk.position(index)) {
+        if (position != chunk.position(index) || number != chunk.number(index)) {
             read(chunk, index);
         }
     }
 
-    /** Returns false if the record is corrupt. */
-    private boolean find(long newPosition) {
-        position = newPosition;
+    /** Returns false if the record is corrupt, unless it is a batch in which this message is unharmed. */
+    private boolean find(QueueEntryChunk chunk, int index) {
+        position = chunk.position(index);
+        number = chunk.number(index);
         if (position < 0) {
             isPersistent = false;
             pointAt(memory.message(~position, content));
@@ -84,16 +86,33 @@ public final class QueuedMessageReader {
             journal.read(position, record);
         } catch (JournalFailedException e) {
             if (e.isDamage()) {
-                return false;
+                return findInDamagedBatch();
             }
             throw e;
         }
-        if (!stored.wrap(record)) {
-            throw new IllegalStateException("record is not a message: position=" + position + " type=" + record.type());
+        if (!stored.wrap(record) || !stored.seek(number)) {
+            throw new IllegalStateException(
+                    "record lacks the message: position=" + position + " type=" + record.type() + " number=" + number);
         }
         isPersistent = !stored.isSpilled();
         pointAt(stored.stored());
         return true;
+    }
+
+    private boolean findInDamagedBatch() {
+        if (!stored.readDamaged(journal, position) || !stored.seek(number)) {
+            return false;
+        }
+        damage.report(position);
+        isPersistent = true;
+        pointAt(stored.stored());
+        return true;
+    }
+
+    /** Returns a copy of a message that shares a damaged batch record with others but is unharmed itself; otherwise null. */
+    public StoredMessage rescue(QueueEntryChunk chunk, int index) {
+        long at = chunk.position(index);
+        return at >= 0 && stored.readDamaged(journal, at) && stored.seek(chunk.number(index)) ? stored.stored() : null;
     }
 
     /**
@@ -121,7 +140,7 @@ public final class QueuedMessageReader {
 
     /** Reads a message of a large transaction, which is in no queue yet; null if it is corrupt. */
     public StoredMessage pending(QueueEntryChunk chunk, int index) {
-        if (find(chunk.position(index)) && current().isIntact()) {
+        if (find(chunk, index) && current().isIntact()) {
             return current();
         }
         damage.report(chunk.position(index));
@@ -135,8 +154,11 @@ public final class QueuedMessageReader {
 
     /** Returns a message's bytes without verification, or its whole record if the message cannot be located in it. */
     public byte[] salvage(QueueEntryChunk chunk, int index) {
-        if (find(chunk.position(index))) {
+        if (find(chunk, index)) {
             return current().bytes();
+        }
+        if (stored.readDamaged(journal, position) && stored.seekUnverified(number)) {
+            return stored.stored().bytes();
         }
         // The message is the last part of the record body, after its length field.
         int messageLength = chunk.length(index);

@@ -1,5 +1,7 @@
 package io.epona.broker.delivery;
 
+import io.epona.broker.batch.MessageBatchHeader;
+import io.epona.broker.batch.MessageBatchRecordBuilder;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -48,6 +50,7 @@ public final class SentMessageRouter {
     private final boolean isJournalDurable;
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
+    private final MessageBatchRecordBuilder batch = new MessageBatchRecordBuilder();
     /** The message that {@link #encoded} wraps. */
     private StoredMessage read;
 
@@ -212,9 +215,9 @@ public final class SentMessageRouter {
     }
 
     /**
-     * Like {@link #publish}, for consecutive messages.
+     * Like {@link #publish}, for consecutive messages. Runs of persistent ones share a journal record.
      *
-     * @param origin that of the first message
+     * @param origin that of the first message, or null
      * @return whether all were journaled as persistent
      */
     public boolean publishAll(
@@ -223,12 +226,55 @@ public final class SentMessageRouter {
             SendingConnectionIdentity sender,
             ProducerSequence origin,
             boolean endsGroup) {
+        boolean isBatched = messages.size() > 1 && acceptsBatches(target);
         boolean areStored = true;
-        for (int i = 0; i < messages.size(); i++) {
-            ProducerSequence each = new ProducerSequence(origin.producerId(), origin.sequence() + i);
-            areStored &= publish(target, messages.get(i), sender, each, endsGroup);
+        int start = 0;
+        while (start < messages.size()) {
+            ProducerSequence first =
+                    origin == null ? NO_ORIGIN : new ProducerSequence(origin.producerId(), origin.sequence() + start);
+            if (isBatched && collectBatch(messages, start) > 1) {
+                storeBatch(target, messages.subList(start, start + batch.count()), first, endsGroup);
+                start += batch.count();
+            } else {
+                areStored &= publish(target, messages.get(start++), sender, first, endsGroup);
+            }
         }
         return areStored;
+    }
+
+    /** Whether all persistent messages to a target are journaled for the same queues. */
+    private boolean acceptsBatches(SendDestination target) {
+        return isJournalDurable
+                && effects.format().allows(MessageBatchRecordBuilder.VERSION)
+                && !target.isSelective()
+                && (target.isRetained() || hasDurableQueue(target.queues()));
+    }
+
+    /** Fills the batch with the persistent messages from an index on, and returns their number. */
+    private int collectBatch(List<StoredMessage> messages, int start) {
+        batch.clear();
+        for (int i = start; i < messages.size(); i++) {
+            StoredMessage message = messages.get(i);
+            read(message);
+            if (!encoded.isPersistent() || !batch.hasRoomFor(message.length())) {
+                break;
+            }
+            batch.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
+        }
+        return batch.count();
+    }
+
+    private void storeBatch(
+            SendDestination target, List<StoredMessage> messages, ProducerSequence origin, boolean endsGroup) {
+        onPublished(target, messages.size());
+        long first = takeNumber();
+        resumeAfter(first + messages.size() - 1);
+        MessageBatchHeader header = new MessageBatchHeader(
+                first, origin.producerId(), origin.sequence(), false, durableTargets(target.queues()));
+        long position = effects.messageBatch(header, batch, endsGroup);
+        for (int i = 0; i < messages.size(); i++) {
+            enqueue(target.queues(), first + i, position, entryFields(messages.get(i), false));
+        }
     }
 
     /** Like {@link #publish}, but into these queues, regardless of the message's destination. */
@@ -250,11 +296,8 @@ public final class SentMessageRouter {
         }
         boolean isSpilled = !isPersistent && isJournalDurable && memory.isFull();
         long number = takeNumber();
-        int priority = encoded.priority();
-        long expirationMs = encoded.expirationMs();
-        long dueMs = encoded.dueMs();
-        // Read the group before appending: an append may recycle the buffer that holds this message.
-        long group = groups.groupOf(encoded);
+        // Read the fields before appending: an append may recycle the buffer that holds this message.
+        EntryFields fields = entryFields(message, isSpilled);
         long position;
         if (isPersistent || isSpilled) {
             position = effects.messageAdded(
@@ -264,19 +307,42 @@ public final class SentMessageRouter {
             memory.retain(slot, queues.size() - 1);
             position = ~slot;
         }
-        if (queues.isEmpty()) {
-            return true;
-        }
-        int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
-        int share = QueueEntryAttributes.share(message.length(), traits);
+        enqueue(queues, number, position, fields);
+        return isPersistent;
+    }
+
+    /** The fields of a message that its queue entries keep. */
+    private record EntryFields(
+            int length, int priority, long expirationMs, long dueMs, long group, boolean isSpilled) {}
+
+    private EntryFields entryFields(StoredMessage message, boolean isSpilled) {
+        read(message);
+        return new EntryFields(
+                message.length(),
+                encoded.priority(),
+                encoded.expirationMs(),
+                encoded.dueMs(),
+                groups.groupOf(encoded),
+                isSpilled);
+    }
+
+    private void enqueue(List<MessageQueue> queues, long number, long position, EntryFields fields) {
+        int traits = QueueEntryAttributes.of(queues.size(), fields.isSpilled(), 0);
         for (int i = 0; i < queues.size(); i++) {
-            references.retain(position, share);
-            queues.get(i).add(number, position, message.length(), priority, expirationMs, dueMs, traits);
-            if (group != MessageGroupKey.NONE) {
-                queues.get(i).setLastGroup(priority, group);
+            MessageQueue queue = queues.get(i);
+            references.retain(position, QueueEntryAttributes.share(fields.length(), traits));
+            queue.add(
+                    number,
+                    position,
+                    fields.length(),
+                    fields.priority(),
+                    fields.expirationMs(),
+                    fields.dueMs(),
+                    traits);
+            if (fields.group() != MessageGroupKey.NONE) {
+                queue.setLastGroup(fields.priority(), fields.group());
             }
         }
-        return isPersistent;
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.epona.broker.history;
 
+import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.store.HistoryRecordEncoder;
 import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
@@ -31,6 +33,7 @@ public final class SegmentMessageNumberRanges {
     private final TreeMap<Long, Long> bounds = new TreeMap<>();
 
     private final JournalRecordView record = new JournalRecordView();
+    private final JournalMessageRecord message = new JournalMessageRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private long markedEnd = UNKNOWN;
 
@@ -120,11 +123,8 @@ public final class SegmentMessageNumberRanges {
 
     private long boundOfRecord() {
         return switch (record.type()) {
-            case MessageAddedDecoder.TEMPLATE_ID ->
-                new MessageAddedDecoder()
-                                .wrapAndApplyHeader(record.buffer(), record.offset(), header)
-                                .number()
-                        - 1;
+            case MessageAddedDecoder.TEMPLATE_ID, MessageBatchRecord.TYPE ->
+                message.wrap(record) && message.isAdded() ? message.number() - 1 : UNKNOWN;
             case PendingCommittedDecoder.TEMPLATE_ID ->
                 new PendingCommittedDecoder()
                                 .wrapAndApplyHeader(record.buffer(), record.offset(), header)

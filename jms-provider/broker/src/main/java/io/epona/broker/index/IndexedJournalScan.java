@@ -37,6 +37,7 @@ public final class IndexedJournalScan {
     private IndexMatches matches;
     private int next;
     private long passedNumber;
+    private long damagedPosition;
 
     IndexedJournalScan(
             Journal journal,
@@ -88,8 +89,9 @@ public final class IndexedJournalScan {
             }
             throw e;
         }
-        if (isFound && message.wrap(view) && !message.stored().isIntact()) {
-            onDamage.accept(view.position());
+        if (isFound && message.wrap(view) && !message.areAllIntact()) {
+            damagedPosition = view.position();
+            onDamage.accept(damagedPosition);
             throw JournalFailedException.damage("checksum of a message does not match: position=" + view.position());
         }
         return isFound;
@@ -99,7 +101,8 @@ public final class IndexedJournalScan {
         if (cursor == null) {
             cursor = journal.cursor(matches.positions()[next], limit);
         }
-        onDamage.accept(cursor.position());
+        damagedPosition = cursor.position();
+        onDamage.accept(damagedPosition);
         cursor.skipDamage();
         position = Math.min(cursor.position(), limit);
     }
@@ -147,6 +150,11 @@ public final class IndexedJournalScan {
         position = view.position() + view.recordLength();
         budget.charge(RECORD_COST + view.recordLength());
         return true;
+    }
+
+    /** The start of the damage for which {@link #next} threw last. */
+    public long damagedPosition() {
+        return damagedPosition;
     }
 
     public boolean isAtEnd() {

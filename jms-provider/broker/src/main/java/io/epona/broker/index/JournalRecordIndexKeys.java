@@ -1,7 +1,6 @@
 package io.epona.broker.index;
 
 import io.epona.broker.effects.HistoryArchivedDecoder;
-import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
@@ -69,16 +68,18 @@ final class JournalRecordIndexKeys {
                     addNumber(each.number());
                 }
             }
-            default -> {
-                if (message.wrap(record) && encoded.wrap(message.buffer(), message.offset(), message.length())) {
-                    fingerprints.addTo(keys, encoded);
-                    lastNumber = record.type() == MessageAddedDecoder.TEMPLATE_ID
-                            ? Math.max(lastNumber, message.number())
-                            : lastNumber;
-                }
-            }
+            default -> addMessages(record);
         }
         return keys;
+    }
+
+    private void addMessages(JournalRecordView record) {
+        for (boolean isFound = message.wrap(record); isFound; isFound = message.next()) {
+            if (encoded.wrap(message.buffer(), message.offset(), message.length())) {
+                fingerprints.addTo(keys, encoded);
+                lastNumber = message.isAdded() ? Math.max(lastNumber, message.number()) : lastNumber;
+            }
+        }
     }
 
     private void addRun(JournalRecordView record) {

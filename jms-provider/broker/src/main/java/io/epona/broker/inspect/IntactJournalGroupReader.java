@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * Reads a journal, omitting the remains of damaged transactions. An inspection treats the records after a damaged range
  * as a group of their own. If they end with a commit and nothing marks the start of the group, its first records may be
- * the damaged ones, so the whole group is reported as lost. Supports repeated reads. Not thread-safe.
+ * the damaged ones, so the whole group is reported as lost. Of a damaged batch, the unharmed messages are kept. Supports repeated reads. Not thread-safe.
  */
 public final class IntactJournalGroupReader {
     private final ReadOnlyJournalInspector inspection;
@@ -97,10 +97,13 @@ public final class IntactJournalGroupReader {
 
         @Override
         public void onLost(JournalRecordView view, boolean isIntact) {
-            if (!isIntact && view.endsGroup()) {
+            boolean isSplit = !isIntact && DamagedBatchSplitter.split(view, visitor);
+            if (isSplit || !isIntact && view.endsGroup()) {
                 isBehindDamage = false;
             }
-            visitor.onLost(view, isIntact);
+            if (!isSplit) {
+                visitor.onLost(view, isIntact);
+            }
         }
     }
 }

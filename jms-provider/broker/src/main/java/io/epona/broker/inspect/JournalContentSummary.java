@@ -1,5 +1,6 @@
 package io.epona.broker.inspect;
 
+import io.epona.journal.JournalRecordView;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,11 @@ public final class JournalContentSummary {
         private long position;
         private int length;
         private int references;
+    }
+
+    /** Applies the effects of the next record of the log, which share its size. */
+    public void addAll(List<JournalEffectDescription> effects, JournalRecordView record) {
+        effects.forEach(effect -> add(effect, record.position(), record.recordLength() / effects.size()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.epona.broker.inspect;
 
+import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
@@ -43,6 +44,7 @@ public final class JournalEffectDescriber {
             Map.entry(SubscriptionCreatedDecoder.TEMPLATE_ID, "SubscriptionCreated"),
             Map.entry(SubscriptionDeletedDecoder.TEMPLATE_ID, "SubscriptionDeleted"),
             Map.entry(MessageAddedDecoder.TEMPLATE_ID, "MessageAdded"),
+            Map.entry(MessageBatchRecord.TYPE, "MessageBatch"),
             Map.entry(MessagesRemovedDecoder.TEMPLATE_ID, "MessagesRemoved"),
             Map.entry(TransactionCommittedDecoder.TEMPLATE_ID, "TransactionCommitted"),
             Map.entry(SequenceRejectedDecoder.TEMPLATE_ID, "SequenceRejected"),
@@ -63,6 +65,7 @@ public final class JournalEffectDescriber {
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final StoredMessageDescriber messages;
+    private final MessageBatchDescriber batches;
     private final XaJournalRecordDescriber branches;
     private final HistoryRecordDescriber history;
     private final LargeTransactionRecordDescriber pending;
@@ -70,6 +73,7 @@ public final class JournalEffectDescriber {
     /** @param withBodies whether descriptions of messages contain their bodies */
     public JournalEffectDescriber(boolean withBodies) {
         messages = new StoredMessageDescriber(withBodies);
+        batches = new MessageBatchDescriber(messages);
         branches = new XaJournalRecordDescriber(messages);
         history = new HistoryRecordDescriber(messages);
         pending = new LargeTransactionRecordDescriber(messages);
@@ -97,12 +101,18 @@ public final class JournalEffectDescriber {
     }
 
     /**
-     * Describes a record.
+     * Describes the effects of a record: one or, for a batch, the {@code MessageAdded} or {@code MessageRelocated} of each message.
      *
      * @throws IndexOutOfBoundsException if the record does not match its type; a damaged record may also yield wrong
      *     values
      */
-    public JournalEffectDescription describe(JournalRecordView view) {
+    public List<JournalEffectDescription> describe(JournalRecordView view) {
+        return view.type() == MessageBatchRecord.TYPE && view.version() <= EffectsSchemaVersions.SUPPORTED
+                ? batches.describe(view)
+                : List.of(describeSingle(view));
+    }
+
+    private JournalEffectDescription describeSingle(JournalRecordView view) {
         Map<String, Object> fields = new LinkedHashMap<>();
         DirectBuffer buffer = view.buffer();
         int offset = view.offset();

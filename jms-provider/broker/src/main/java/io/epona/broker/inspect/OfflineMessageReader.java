@@ -1,12 +1,9 @@
 package io.epona.broker.inspect;
 
 import io.epona.broker.effects.HistoryArchivedDecoder;
-import io.epona.broker.effects.MessageAddedDecoder;
-import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.effects.MessageRelocatedDecoder;
-import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.store.HistoryRunRecord;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalSegment;
 import java.io.Closeable;
@@ -27,16 +24,14 @@ import java.util.TreeMap;
 public final class OfflineMessageReader implements Closeable {
     private static final int OPEN_LIMIT = 32;
     private static final int TYPE_OFFSET = 8;
+    private static final int BODY = RawJournalSegmentReader.RECORD_HEADER_LENGTH;
     private static final long RUN_CACHE_LENGTH = 16 * 1024 * 1024;
 
     private final Path directory;
     private final TreeMap<Long, JournalSegment> segments = new TreeMap<>();
     private final Map<Long, RawJournalSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
     private final NioBuffer buffer = new NioBuffer();
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final MessageAddedDecoder added = new MessageAddedDecoder();
-    private final MessageRelocatedDecoder relocated = new MessageRelocatedDecoder();
-    private final PendingAddedDecoder pending = new PendingAddedDecoder();
+    private final JournalMessageRecord stored = new JournalMessageRecord();
     private final MessageExportDecoder reader = new MessageExportDecoder();
     /** The messages of runs, by the run's position and their number. */
     private final Map<Long, Map<Long, StoredMessage>> runs = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
@@ -52,7 +47,7 @@ public final class OfflineMessageReader implements Closeable {
     /**
      * Reads the fields of a message.
      *
-     * @param number selects the message if the record is a run of retained ones
+     * @param number selects the message if the record is a batch, or a run of retained messages
      * @param position the position of its record, which is never reused
      * @return the fields as {@link MessageExportDecoder} returns them; empty if the message fails its checksum; null if the
      *     record no longer exists because the running broker has compacted its segment
@@ -65,27 +60,35 @@ public final class OfflineMessageReader implements Closeable {
         try {
             RawJournalSegmentReader file = file(segments.floorEntry(position).getValue());
             record = file.record(file.journalId(), position);
+            if (record == null) {
+                return salvage(file.unverifiedRecord(position), number);
+            }
         } catch (NoSuchFileException e) {
             return null;
         }
+        buffer.wrap(record);
+        int type = record.getShort(TYPE_OFFSET);
+        if (type == HistoryArchivedDecoder.TEMPLATE_ID) {
+            return decode(readRun(position).get(number));
+        }
+        return stored.wrap(type, buffer, BODY) && stored.seek(number) ? decode(stored.stored()) : null;
+    }
+
+    /** Returns an unharmed message of a damaged batch record, otherwise null. */
+    private Map<String, Object> salvage(ByteBuffer record, long number) {
         if (record == null) {
             return null;
         }
         buffer.wrap(record);
-        return switch (record.getShort(TYPE_OFFSET)) {
-            case MessageAddedDecoder.TEMPLATE_ID -> added();
-            case MessageRelocatedDecoder.TEMPLATE_ID -> relocated();
-            case PendingAddedDecoder.TEMPLATE_ID -> pending();
-            case HistoryArchivedDecoder.TEMPLATE_ID -> decode(readRun(position).get(number));
-            default -> null;
-        };
+        boolean isUnharmed = stored.wrapDamaged(buffer, BODY, buffer.capacity() - BODY) && stored.seek(number);
+        return isUnharmed ? decode(stored.stored()) : null;
     }
 
     /** The runs of different destinations are read alternately, so the latest ones are kept. */
     private Map<Long, StoredMessage> readRun(long position) {
         Map<Long, StoredMessage> messages = new HashMap<>();
         HistoryRunRecord run = new HistoryRunRecord();
-        run.wrap(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH);
+        run.wrap(buffer, BODY);
         while (run.next()) {
             NioBuffer copy = new NioBuffer();
             copy.wrap(run.message().bytes());
@@ -100,32 +103,6 @@ public final class OfflineMessageReader implements Closeable {
             runs.remove(runs.keySet().iterator().next()).values().forEach(each -> cachedLength -= each.length());
         }
         return messages;
-    }
-
-    private Map<String, Object> added() {
-        added.wrapAndApplyHeader(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH, header);
-        added.targets().forEach(target -> {});
-        int length = added.messageLength();
-        int start = added.limit() + MessageAddedDecoder.messageHeaderLength();
-        return read(start, length, added.checksum());
-    }
-
-    private Map<String, Object> relocated() {
-        relocated.wrapAndApplyHeader(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH, header);
-        relocated.targets().forEach(target -> {});
-        int length = relocated.messageLength();
-        int start = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
-        return read(start, length, relocated.checksum());
-    }
-
-    private Map<String, Object> pending() {
-        pending.wrapAndApplyHeader(buffer, RawJournalSegmentReader.RECORD_HEADER_LENGTH, header);
-        int length = pending.messageLength();
-        return read(pending.limit() + PendingAddedDecoder.messageHeaderLength(), length, pending.checksum());
-    }
-
-    private Map<String, Object> read(int start, int length, int checksum) {
-        return decode(new StoredMessage(buffer, start, length, checksum));
     }
 
     /** Decodes a message that is in memory, with the same result as {@link #message}. */

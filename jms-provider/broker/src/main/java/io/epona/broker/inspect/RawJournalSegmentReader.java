@@ -155,12 +155,12 @@ public final class RawJournalSegmentReader implements Closeable {
      * @return its header and body, valid until the next read; null if there is no valid record of this journal
      */
     ByteBuffer record(long journalId, long position) throws IOException {
-        ByteBuffer record = candidate(position);
+        ByteBuffer record = unverifiedRecord(position);
         return record != null && record.getInt(0) == recordChecksum(journalId, position, record) ? record : null;
     }
 
     /** Returns the record at a position without verifying its checksum, or null if its header is implausible. */
-    private ByteBuffer candidate(long position) throws IOException {
+    ByteBuffer unverifiedRecord(long position) throws IOException {
         long offset = position - base;
         if (offset < HEADER_LENGTH || offset + RECORD_HEADER_LENGTH > length) {
             return null;
@@ -187,7 +187,7 @@ public final class RawJournalSegmentReader implements Closeable {
     public Long solveJournalId() throws IOException {
         JournalIdRecovery solver = new JournalIdRecovery();
         for (long at = base + HEADER_LENGTH; at - base < length; at += ALIGNMENT) {
-            ByteBuffer record = candidate(at);
+            ByteBuffer record = unverifiedRecord(at);
             if (record != null && record.getShort(FLAGS_OFFSET) >> 1 == 0 && record.getShort(RESERVED_OFFSET) == 0) {
                 long next = at + record.capacity();
                 long id = solver.solve(at, record);

@@ -1,6 +1,7 @@
 package io.epona.broker.integrity;
 
 import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.MessageRelocator;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -12,6 +13,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Moves messages that were {@linkplain PendingCorruptionReports reported} as damaged to the quarantine queue, in a separate task.
  * The copy and the removal are one atomic group, so a crash leaves a message in exactly one of the two queues.
  *
- * <p>An in-flight message stays: its consumer received it intact, and the damage is found again if it is requeued.
+ * <p>The unharmed messages of a damaged batch record are relocated instead. An in-flight message stays: its consumer received it intact, and the damage is found again if it is requeued.
  * Event loop only.
  */
 public final class DamagedMessageQuarantine {
@@ -47,6 +49,7 @@ public final class DamagedMessageQuarantine {
     private final EpochClock clock;
     private final PendingCorruptionReports reports;
     private final DamagedJournalRanges ranges;
+    private final MessageRelocator relocator;
     private boolean isScheduled;
     private boolean isSearchDue;
 
@@ -67,6 +70,7 @@ public final class DamagedMessageQuarantine {
         this.clock = clock;
         this.reports = state.stores().damage();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
+        this.relocator = new MessageRelocator(state.publisher(), state.stores());
         log.onDamage(reports::report);
     }
 
@@ -164,12 +168,19 @@ public final class DamagedMessageQuarantine {
         long position = chunk.position(index);
         // Other subscriptions and adjacent records may be affected too.
         isSearchDue |= ranges.examine(position);
-        if (chunk.isInFlight(index)) {
+        // The report for another subscription may have led to the relocation of this message.
+        boolean isRelocated = ranges.at(position) == null && deliveries.reader().intact(chunk, index) != null;
+        if (isRelocated || chunk.isInFlight(index)) {
             return true;
         }
         failOverIfReplicated(position);
         if (!hasRoomFor(chunk.length(index))) {
             return false;
+        }
+        StoredMessage unharmed = deliveries.reader().rescue(chunk, index);
+        if (unharmed != null && relocator.find(chunk.number(index), unharmed, position)) {
+            relocator.relocateFound(chunk.number(index), unharmed, false);
+            return true;
         }
         boolean isRecorded = position >= 0 && queue.isDurable();
         store(

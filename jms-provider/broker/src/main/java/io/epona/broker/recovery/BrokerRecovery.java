@@ -1,5 +1,7 @@
 package io.epona.broker.recovery;
 
+import io.epona.broker.batch.MessageBatchHeader;
+import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
@@ -72,6 +74,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private final MessageAddedDecoder messageAdded = new MessageAddedDecoder();
     private final MessageRelocatedDecoder messageRelocated = new MessageRelocatedDecoder();
     private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
+    private final MessageBatchRecord batch = new MessageBatchRecord();
     private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
     private final NumbersGivenDecoder numbersGiven = new NumbersGivenDecoder();
     private final ProducerAdvancedDecoder producerAdvanced = new ProducerAdvancedDecoder();
@@ -170,6 +173,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         switch (type) {
             case MessageAddedDecoder.TEMPLATE_ID -> addMessage(buffer, offset, position);
             case MessageRelocatedDecoder.TEMPLATE_ID -> relocateMessage(buffer, offset, position);
+            case MessageBatchRecord.TYPE -> addBatch(buffer, offset, position);
             case MessagesIndexedDecoder.TEMPLATE_ID ->
                 restoreRun(messagesIndexed.wrapAndApplyHeader(buffer, offset, header), buffer);
             case MessagesRemovedDecoder.TEMPLATE_ID ->
@@ -260,9 +264,29 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         }
         int length = messageAdded.messageLength();
         message.wrap(buffer, messageAdded.limit() + MessageAddedDecoder.messageHeaderLength(), length);
-        Arrays.fill(deliveryCounts, 0, count, 0);
-        Arrays.fill(duesMs, 0, count, message.dueMs());
-        restore(number, position, length, count);
+        restoreAsSent(number, position, length, count);
+    }
+
+    private void addBatch(DirectBuffer buffer, int offset, long position) {
+        MessageBatchHeader fields = batch.wrap(buffer, offset).header();
+        publisher.resumeAfter(fields.number() + batch.count() - 1);
+        if (fields.sequence() != 0) {
+            producers.advance(fields.producerId(), fields.sequence() + batch.count() - 1, position);
+        }
+        int targetCount = fields.targets().size();
+        for (int i = 0; i < targetCount; i++) {
+            targets[i] = fields.targets().getInt(i);
+        }
+        for (int i = 0; i < batch.count(); i++) {
+            message.wrap(buffer, batch.offset(i), batch.length(i));
+            restoreAsSent(fields.number() + i, position, batch.length(i), targetCount);
+        }
+    }
+
+    private void restoreAsSent(long number, long position, int length, int targetCount) {
+        Arrays.fill(deliveryCounts, 0, targetCount, 0);
+        Arrays.fill(duesMs, 0, targetCount, message.dueMs());
+        restore(number, position, length, targetCount);
     }
 
     private void restoreRun(MessagesIndexedDecoder run, DirectBuffer buffer) {

@@ -1,13 +1,10 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryVisitor;
+import io.epona.broker.delivery.MessageRelocator;
 import io.epona.broker.store.ExpectedJournalStart;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalMessageRecord;
-import io.epona.broker.store.JournalReferenceCounts;
 import io.epona.broker.store.JournaledState;
 import io.epona.broker.store.VerifyingJournalCursor;
 import io.epona.broker.store.VerifyingJournalCursor.StepResult;
@@ -15,9 +12,7 @@ import io.epona.broker.transaction.LargeTransaction;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.timing.FlightRecorderDetector;
-import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -32,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * compaction rewrites the other state recorded there: destinations, subscriptions, producer sequences, and the
  * connections that may hold unacknowledged messages. Retained messages count like live data, and are {@linkplain HistoryArchiver archived}.
  */
-public final class JournalCompactor implements QueueEntryVisitor {
+public final class JournalCompactor {
     private static final Logger LOGGER = LoggerFactory.getLogger(JournalCompactor.class);
 
     /** The log may grow to this multiple of its live data, plus one segment. */
@@ -72,21 +67,14 @@ public final class JournalCompactor implements QueueEntryVisitor {
     private final JournalRetention retained;
     private final LongSupplier nanoTime;
     private final JournalEffectWriter effects;
-    private final JournalReferenceCounts references;
+    private final MessageRelocator relocator;
     /** The damaged positions in the segment. */
     private final LongArrayList damaged = new LongArrayList();
-
-    private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
-    private final IntArrayList foundIndexes = new IntArrayList();
-    private final IntArrayList targets = new IntArrayList();
-    private final IntArrayList deliveryCounts = new IntArrayList();
-    private final LongArrayList duesMs = new LongArrayList();
 
     private final CompactedStateSizeTracker rewritten = new CompactedStateSizeTracker();
 
     private VerifyingJournalCursor cursor;
     private JournalCompactionEvent event;
-    private MessageQueue visited;
     private long segmentEnd;
 
     /** The bytes appended for this segment so far. */
@@ -122,7 +110,7 @@ public final class JournalCompactor implements QueueEntryVisitor {
         this.state = state;
         this.recorded = recorded;
         effects = state.effects();
-        references = state.stores().references();
+        relocator = new MessageRelocator(state.publisher(), state.stores());
         seenAppended = journal.appendPosition();
         seenLive = journal.liveLength();
     }
@@ -275,20 +263,18 @@ public final class JournalCompactor implements QueueEntryVisitor {
 
     /** @return false if the disk has no space for the copy */
     private boolean relocate(JournalMessageRecord stored) {
+        if (stored.isBatch()) {
+            relocator.relocateBatch(stored, cursor.start());
+            return true;
+        }
         StoredMessage message = stored.stored();
-        foundChunks.clear();
-        foundIndexes.clear();
-        targets.clear();
-        deliveryCounts.clear();
-        duesMs.clear();
-        int priority = state.publisher().priorityOf(message);
         long number = stored.number();
         if (stored.transaction() != 0) {
             LargeTransaction open = state.large().find(stored.transaction());
             if (open != null) {
                 boolean hasRoom = hasRoomFor(stored.length());
                 if (hasRoom) {
-                    state.large().relocate(open, stored, priority, cursor.start());
+                    state.large().relocate(open, stored, state.publisher().priorityOf(message), cursor.start());
                 }
                 return hasRoom;
             }
@@ -298,40 +284,13 @@ public final class JournalCompactor implements QueueEntryVisitor {
             }
             number += shift;
         }
-        List<MessageQueue> queues = state.publisher().queuesOf(message);
-        for (int i = 0; i < queues.size(); i++) {
-            visited = queues.get(i);
-            visited.visit(number, priority, this);
-        }
-        if (foundChunks.isEmpty()) {
+        if (!relocator.find(number, message, cursor.start())) {
             return true;
         } else if (!hasRoomFor(stored.length())) {
             return false;
         }
-        // A message that only non-durable subscriptions still hold must not survive a restart.
-        boolean isSpilled = stored.isSpilled() || targets.isEmpty();
-        long position = effects.messageRelocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
-        for (int i = 0; i < foundChunks.size(); i++) {
-            QueueEntryChunk chunk = foundChunks.get(i);
-            int index = foundIndexes.getInt(i);
-            references.release(chunk, index);
-            chunk.relocate(index, position, foundChunks.size());
-            references.retain(chunk, index);
-        }
+        relocator.relocateFound(number, message, stored.isSpilled());
         return true;
-    }
-
-    @Override
-    public void onEntry(QueueEntryChunk chunk, int index) {
-        if (chunk.position(index) == cursor.start()) {
-            foundChunks.add(chunk);
-            foundIndexes.addInt(index);
-            if (visited.isDurable()) {
-                targets.addInt(visited.number());
-                deliveryCounts.addInt(chunk.deliveryCount(index));
-                duesMs.addLong(chunk.dueMs(index));
-            }
-        }
     }
 
     /** @return whether all state recorded only in this segment has been rewritten */

@@ -72,8 +72,8 @@ final class HistoryRunWriter {
         long last = messages.getLong(messages.size() - 2);
         encoder.clear();
         for (int i = 0; i < messages.size(); i += 2) {
-            if (messages.getLong(i) > destination.start() && read(messages.getLong(i + 1))) {
-                original.wrap(record);
+            if (messages.getLong(i) > destination.start()
+                    && readOriginal(messages.getLong(i), messages.getLong(i + 1))) {
                 encoded.wrap(original.buffer(), original.offset(), original.length());
                 add(messages.getLong(i), encoded.dueMs(), original.stored());
             }
@@ -81,6 +81,12 @@ final class HistoryRunWriter {
         if (last > destination.start()) {
             write(destination, destination.archivedUpTo(), last);
         }
+    }
+
+    /** @return false if the message is damaged */
+    private boolean readOriginal(long number, long position) {
+        return (read(position) ? original.wrap(record) : original.readDamaged(journal, position))
+                && original.seek(number);
     }
 
     /** Copies a run, and merges the destination's following ones into it as far as they fit. */

@@ -105,8 +105,15 @@ public final class BrokerSendPipeline {
      * @param sequence that of the first message; 0 if the client expects no confirmations
      */
     public void sendBatch(long sequence, boolean isTransacted, List<StoredMessage> messages) {
-        if (isTransacted || sequence == 0 || !trySendTogether(sequence, messages)) {
-            for (int i = 0; i < messages.size(); i++) {
+        // A message for another destination than the last one is sent singly, which authorizes the destination.
+        StoredMessage first = messages.get(0);
+        int start = lastTarget != null && first.isIntact() && publisher.isFor(lastTarget, first) ? 0 : 1;
+        if (start == 1) {
+            send(sequence, isTransacted, first);
+        }
+        List<StoredMessage> rest = start == 0 ? messages : messages.subList(1, messages.size());
+        if (!trySendTogether(sequence == 0 ? 0 : sequence + start, isTransacted, rest)) {
+            for (int i = start; i < messages.size(); i++) {
                 send(sequence == 0 ? 0 : sequence + i, isTransacted, messages.get(i));
             }
         }
@@ -117,15 +124,32 @@ public final class BrokerSendPipeline {
      *
      * @return false if nothing was done
      */
-    private boolean trySendTogether(long sequence, List<StoredMessage> messages) {
+    private boolean trySendTogether(long sequence, boolean isTransacted, List<StoredMessage> messages) {
         SendDestination target = lastTarget;
-        if (target == null
+        if (messages.isEmpty()
+                || target == null
                 || target.sendGate() != null
                 || !blocked.isEmpty()
-                || confirmer.isDuplicate(sequence)
+                || !isTransacted && (sequence == 0 || confirmer.isDuplicate(sequence))
                 || throttle.isDiskFull()) {
             return false;
         }
+        int length = uniformLength(target, messages);
+        if (length < 0 || !admission.tryAdmitBatch(messages.size(), length, target, isTransacted)) {
+            return false;
+        }
+        messages.forEach(message -> credit.use(message.length()));
+        if (isTransacted) {
+            messages.forEach(message -> transaction.add(target, message));
+            credit.replenish(length);
+        } else {
+            appendAndConfirm(target, sequence, messages, length);
+        }
+        return true;
+    }
+
+    /** The total size of messages that are valid, within the credit, and alike in destination and durability; else -1. */
+    private int uniformLength(SendDestination target, List<StoredMessage> messages) {
         Durability level = null;
         int length = 0;
         for (int i = 0; i < messages.size(); i++) {
@@ -135,28 +159,28 @@ public final class BrokerSendPipeline {
                     || !hasValidCompression(message)
                     || !publisher.isFor(target, message)
                     || level != null && publisher.levelOf(message) != level) {
-                return false;
+                return -1;
             }
             level = publisher.levelOf(message);
             length += message.length();
         }
-        if (!admission.tryAdmitBatch(messages.size(), length, target)) {
-            return false;
-        }
-        messages.forEach(message -> credit.use(message.length()));
+        return length;
+    }
+
+    /** Appends admitted messages of one durability level, and confirms them once the append has reached that level. */
+    private void appendAndConfirm(SendDestination target, long sequence, List<StoredMessage> messages, int length) {
         confirmer.recordDeferredRejections();
-        try (WriteDurabilityScope scope = effects.require(level)) {
+        try (WriteDurabilityScope scope = effects.require(publisher.levelOf(messages.get(0)))) {
             long before = effects.lastPosition();
             long last = sequence + messages.size() - 1;
-            boolean isStored =
+            boolean areStored =
                     publisher.publishAll(target, messages, sender, new ProducerSequence(producerId, sequence), true);
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, length, messages.size());
-            if (!isStored) {
+            if (!areStored) {
                 requireConfirmationsNearLimit();
             }
         }
-        return true;
     }
 
     /** @return the intake that the send must wait for, or null if the send was accepted or rejected */
@@ -196,20 +220,8 @@ public final class BrokerSendPipeline {
                 return intake;
             }
 
-            // 3. Append.
-            confirmer.recordDeferredRejections();
-            try (WriteDurabilityScope terms = effects.require(publisher.levelOf(message))) {
-                long before = effects.lastPosition();
-                boolean isStored =
-                        publisher.publish(target, message, sender, new ProducerSequence(producerId, sequence), true);
-                confirmer.advance(sequence, before);
-
-                // 4. Confirm, once the append is as durable as the message requires.
-                confirmer.confirm(terms.confirmablePosition(), sequence, message.length());
-                if (!isStored) {
-                    requireConfirmationsNearLimit();
-                }
-            }
+            // 3. Append and confirm.
+            appendAndConfirm(target, sequence, List.of(message), message.length());
         } catch (RequestRejectedException e) {
             confirmer.reject(sequence, e.code(), e.getMessage());
             credit.replenish(message.length());

@@ -30,10 +30,11 @@ final class SendCapacityCheck {
     }
 
     /** Admits all of these messages or none. It leaves the reserve, and the reason for a rejection, to single sends. */
-    boolean tryAdmitBatch(int count, int length, SendDestination target) {
+    boolean tryAdmitBatch(int count, int length, SendDestination target, boolean isTransacted) {
         int queueCount = target.queues().size();
+        long entryCount = (long) count * (isTransacted ? 1 : queueCount);
         return throttle.hasRoomFor(count, length, queueCount)
-                && heap.tryCharge(Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count * queueCount);
+                && heap.tryCharge(Use.STORAGE, ObjectSizeEstimates.ENTRY * entryCount);
     }
 
     /** Until the commit the message is one entry, however many subscriptions it is for. */

@@ -1,5 +1,8 @@
 package io.epona.broker.store;
 
+import io.epona.broker.batch.MessageBatchHeader;
+import io.epona.broker.batch.MessageBatchRecord;
+import io.epona.broker.batch.MessageBatchRecordBuilder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
 import io.epona.broker.queue.QueueEntryChunk;
@@ -146,6 +149,18 @@ public final class JournalEffectWriter {
             StoredMessage message,
             boolean endsGroup) {
         messages.added(number, origin, targets, isSpilled, message);
+        return commit(endsGroup);
+    }
+
+    /**
+     * Records that a batch of messages was added to its target queues, or relocated.
+     *
+     * @param endsGroup false within a transaction
+     * @return the journal position of the record, which all its messages share
+     */
+    public long messageBatch(MessageBatchHeader fields, MessageBatchRecordBuilder batch, boolean endsGroup) {
+        MutableDirectBuffer buffer = claim(MessageBatchRecord.TYPE, batch.encodedLength(fields));
+        batch.encode(fields, buffer, sink.claimOffset());
         return commit(endsGroup);
     }
 

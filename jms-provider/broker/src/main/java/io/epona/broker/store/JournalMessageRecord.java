@@ -1,20 +1,31 @@
 package io.epona.broker.store;
 
+import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.protocol.MessageChecksum;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
-/** Decodes a journal record that contains a message, either the original or a relocated copy. Not thread-safe. */
+/**
+ * Decodes a journal record that contains messages, either originals or relocated copies. It points at one message at a time;
+ * only a batch has more than one. Not thread-safe.
+ */
 public final class JournalMessageRecord {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder added = new MessageAddedDecoder();
     private final MessageRelocatedDecoder relocated = new MessageRelocatedDecoder();
     private final PendingAddedDecoder pending = new PendingAddedDecoder();
+    private final MessageBatchRecord batch = new MessageBatchRecord();
     private DirectBuffer buffer;
+    private int type;
     private long transaction;
     private int destination;
     private long number;
@@ -22,28 +33,153 @@ public final class JournalMessageRecord {
     private int offset;
     private int length;
     private int checksum;
+    private int remaining;
+
+    /** Where the body of a damaged batch ends in the buffer; 0 for an intact record. */
+    private int damagedEnd;
+
+    /** Null until {@link #wrapCopy} needs it. */
+    private NioBuffer copy;
 
     /**
-     * Decodes a record. The results are valid as long as the view is.
+     * Decodes a record, and points at its first message. The results are valid as long as the view is.
      *
      * @return false if the record contains no message
      */
     public boolean wrap(JournalRecordView view) {
-        if (buffer != view.buffer()) {
+        return wrap(view.type(), view.buffer(), view.offset());
+    }
+
+    /** Like {@link #wrap(JournalRecordView)}, for a record's body. */
+    public boolean wrap(int newType, DirectBuffer newBuffer, int start) {
+        if (buffer != newBuffer) {
             // Skipping a redundant store avoids the garbage collector's write barrier.
-            buffer = view.buffer();
+            buffer = newBuffer;
         }
+        type = newType;
         transaction = 0;
         destination = 0;
-        switch (view.type()) {
-            case MessageAddedDecoder.TEMPLATE_ID -> wrapAdded(view.offset());
-            case MessageRelocatedDecoder.TEMPLATE_ID -> wrapRelocated(view.offset());
-            case PendingAddedDecoder.TEMPLATE_ID -> wrapPending(view.offset());
+        remaining = 0;
+        damagedEnd = 0;
+        switch (type) {
+            case MessageBatchRecord.TYPE -> wrapBatch(start);
+            case MessageAddedDecoder.TEMPLATE_ID -> wrapAdded(start);
+            case MessageRelocatedDecoder.TEMPLATE_ID -> wrapRelocated(start);
+            case PendingAddedDecoder.TEMPLATE_ID -> wrapPending(start);
             default -> {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Like {@link #wrap(JournalRecordView)}, but copies a batch, so that its later messages outlive the view. */
+    public boolean wrapCopy(JournalRecordView view) {
+        if (view.type() != MessageBatchRecord.TYPE) {
+            return wrap(view);
+        }
+        copy = copy == null ? NioBuffer.growable(view.length()) : copy;
+        copy.checkLimit(view.length());
+        copy.putBytes(0, view.buffer(), view.offset(), view.length());
+        return wrap(view.type(), copy, 0);
+    }
+
+    /**
+     * Decodes a batch that is damaged, and points before its first message. Damaged messages are skipped from then on.
+     *
+     * @return false if the body is not that of a batch, or if the damage has hit the fields that the messages share
+     */
+    public boolean wrapDamaged(DirectBuffer newBuffer, int start, int bodyLength) {
+        remaining = 0;
+        if (!MessageBatchRecord.hasIntactHeader(newBuffer, start, bodyLength)) {
+            return false;
+        }
+        wrap(MessageBatchRecord.TYPE, newBuffer, start);
+        damagedEnd = start + bodyLength;
+        number--;
+        remaining++;
+        return true;
+    }
+
+    /** Like {@link #wrapDamaged}, for a copy of the record at a position. Blocks for two reads. */
+    public boolean readDamaged(Journal journal, long position) {
+        int header = JournalRecordFormat.HEADER_LENGTH;
+        NioBuffer bytes = new NioBuffer();
+        bytes.wrap(Arrays.copyOf(journal.readUnchecked(position, header), header));
+        // The length may be damaged too.
+        long bodyLength = Integer.toUnsignedLong(JournalRecordFormat.bodyLength(bytes, 0));
+        bytes.wrap(journal.readUnchecked(position, header + (int) Math.min(bodyLength, MessageBatchRecord.MAX_LENGTH)));
+        return wrapDamaged(bytes, header, bytes.capacity() - header);
+    }
+
+    /** Whether the record has messages after the current one. */
+    public boolean hasNext() {
+        return remaining > 0;
+    }
+
+    /** Advances to the record's next message, if it has one. */
+    public boolean next() {
+        while (hasNext()) {
+            int index = batch.count() - remaining;
+            pointAt(index);
+            if (isUnharmed(index)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Points at the message with a number. A record that is not a batch stays at its only message.
+     *
+     * @return false if the record is a batch in which that message is missing or damaged
+     */
+    public boolean seek(long wanted) {
+        if (!isBatch()) {
+            return true;
+        }
+        return seekUnverified(wanted) && isUnharmed(batch.indexOf(wanted));
+    }
+
+    /** Like {@link #seek} in a batch, but also finds a damaged message as long as its bounds are plausible. */
+    public boolean seekUnverified(long wanted) {
+        int index = batch.indexOf(wanted);
+        if (index < 0 || damagedEnd != 0 && !batch.isInBounds(index, damagedEnd)) {
+            return false;
+        }
+        pointAt(index);
+        return true;
+    }
+
+    private boolean isUnharmed(int index) {
+        return damagedEnd == 0 || batch.isIntact(index, damagedEnd);
+    }
+
+    /** Whether all of the record's messages match their checksums. Points at the first one afterwards. */
+    public boolean areAllIntact() {
+        boolean areIntact = true;
+        for (int index = isBatch() ? batch.count() - 1 : 0; index > 0; index--) {
+            areIntact &=
+                    MessageChecksum.matches(batch.checksum(index), buffer, batch.offset(index), batch.length(index));
+        }
+        if (isBatch()) {
+            pointAt(0);
+        }
+        return areIntact && stored().isIntact();
+    }
+
+    private void wrapBatch(int start) {
+        batch.wrap(buffer, start);
+        isSpilled = false;
+        pointAt(0);
+    }
+
+    private void pointAt(int index) {
+        number = batch.firstNumber() + index;
+        remaining = batch.count() - 1 - index;
+        checksum = batch.checksum(index);
+        offset = batch.offset(index);
+        length = batch.length(index);
     }
 
     private void wrapAdded(int start) {
@@ -75,6 +211,20 @@ public final class JournalMessageRecord {
         checksum = pending.checksum();
         length = pending.messageLength();
         offset = pending.limit() + PendingAddedDecoder.messageHeaderLength();
+    }
+
+    public boolean isBatch() {
+        return type == MessageBatchRecord.TYPE;
+    }
+
+    /** Whether compaction or a catch-up wrote the message, which an earlier record had added. */
+    public boolean isRelocated() {
+        return isBatch() ? batch.isRelocated() : type == MessageRelocatedDecoder.TEMPLATE_ID;
+    }
+
+    /** Whether this record gave the message its number: it is neither a copy nor part of a large transaction. */
+    public boolean isAdded() {
+        return !isRelocated() && type != PendingAddedDecoder.TEMPLATE_ID;
     }
 
     /** The large transaction that the record belongs to, 0 for none. */

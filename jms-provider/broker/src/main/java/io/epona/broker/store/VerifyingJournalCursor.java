@@ -20,7 +20,7 @@ public final class VerifyingJournalCursor {
         OTHER,
         /** Damaged bytes, up to the next intact record. */
         DAMAGED_RECORD,
-        /** An intact record whose message was damaged before it was written. */
+        /** An intact record with a message that was damaged before it was written. */
         DAMAGED_MESSAGE;
 
         public boolean isDamage() {
@@ -54,7 +54,7 @@ public final class VerifyingJournalCursor {
         if (!message.wrap(record)) {
             return StepResult.OTHER;
         }
-        return message.stored().isIntact() ? StepResult.MESSAGE : StepResult.DAMAGED_MESSAGE;
+        return message.areAllIntact() ? StepResult.MESSAGE : StepResult.DAMAGED_MESSAGE;
     }
 
     /** The record after {@link StepResult#MESSAGE}; valid until the next step. */

@@ -1,5 +1,7 @@
 package io.epona.broker.store;
 
+import io.epona.broker.batch.MessageBatchRecord;
+import io.epona.broker.batch.MessageBatchRecordBuilder;
 import io.epona.broker.effects.BatchLinkedEncoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
 import io.epona.broker.effects.HistoryArchivedEncoder;
@@ -34,6 +36,7 @@ final class VersionCheckingEffectSink {
         return switch (type) {
             case FormatActivatedEncoder.TEMPLATE_ID, ExpectedJournalStart.TYPE -> 7;
             case BatchLinkedEncoder.TEMPLATE_ID -> 8;
+            case MessageBatchRecord.TYPE -> MessageBatchRecordBuilder.VERSION;
             case HistoryRescheduledEncoder.TEMPLATE_ID,
                     HistoryDeletedEncoder.TEMPLATE_ID,
                     HistoryCommittedEncoder.TEMPLATE_ID -> HistoryRecordEncoder.VERSION;

@@ -11,6 +11,7 @@ import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -182,12 +183,30 @@ public final class TransactionSendBuffer {
 
     /** Publishes the sends, within a record group that the caller ends. */
     public void publish(SendingConnectionIdentity sender) {
-        for (int i = 0; i < slots.size(); i++) {
-            space.publisher().publish(targets.get(i), stored(i), sender, null, false);
+        List<StoredMessage> messages = new StoredSends();
+        int start = 0;
+        for (int end = 1; end <= slots.size(); end++) {
+            if (end == slots.size() || targets.get(end) != targets.get(start)) {
+                space.publisher().publishAll(targets.get(start), messages.subList(start, end), sender, null, false);
+                start = end;
+            }
         }
         if (large != null) {
             new LargeTransactionCommit(space, large, sender).run();
             large = null;
+        }
+    }
+
+    /** The in-memory sends. An element is valid until the next is read. */
+    private final class StoredSends extends AbstractList<StoredMessage> {
+        @Override
+        public StoredMessage get(int index) {
+            return stored(index);
+        }
+
+        @Override
+        public int size() {
+            return slots.size();
         }
     }
 

@@ -2,7 +2,6 @@ package io.epona.broker.transfer;
 
 import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.history.HistoryRun;
 import io.epona.broker.history.MessageHistoryMetadata;
@@ -69,17 +68,23 @@ public final class RetainedMessageIndex {
                     .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
         } else if (run.wrap(view)) {
             addRun(view);
-        } else if (view.type() != MessageRelocatedDecoder.TEMPLATE_ID && record.wrap(view) && !record.isSpilled()) {
-            DestinationUri destination =
-                    DestinationUri.of(EncodedMessage.of(record.buffer(), record.offset(), record.length()));
-            if (!destinations.contains(destination)) {
-                return;
-            } else if (record.transaction() == 0) {
-                add(record.number(), destination, view.position());
-            } else {
-                pending.computeIfAbsent(record.transaction(), key -> new TreeMap<>())
-                        .put(record.number(), new PendingMessage(destination, view.position()));
-            }
+        } else if (record.wrap(view) && !record.isRelocated() && !record.isSpilled()) {
+            do {
+                addOriginal(view.position());
+            } while (record.next());
+        }
+    }
+
+    private void addOriginal(long position) {
+        DestinationUri destination =
+                DestinationUri.of(EncodedMessage.of(record.buffer(), record.offset(), record.length()));
+        if (!destinations.contains(destination)) {
+            return;
+        } else if (record.transaction() == 0) {
+            add(record.number(), destination, position);
+        } else {
+            pending.computeIfAbsent(record.transaction(), key -> new TreeMap<>())
+                    .put(record.number(), new PendingMessage(destination, position));
         }
     }
 

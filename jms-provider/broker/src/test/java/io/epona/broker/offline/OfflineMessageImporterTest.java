@@ -159,7 +159,7 @@ class OfflineMessageImporterTest {
     private record Tally(JournalContentSummary content, JournalEffectDescriber reader) implements JournalVisitor {
         @Override
         public void onRecord(JournalRecordView view) {
-            content.add(reader.describe(view), view.position(), view.recordLength());
+            content.addAll(reader.describe(view), view);
         }
 
         @Override

@@ -196,6 +196,7 @@ final class BrokerSimulation implements ModelTestFaultDriver {
     @Override
     public void restart(ModelTestRestartKind how, Set<Integer> lostClients) {
         settle();
+        coverage.addBatchRecordsOf(broker.journal());
         boolean mayBackUp = !broker.isDiskFull() && broker.journal().logLength() <= MAX_BACKUP_LENGTH;
         if (how == ModelTestRestartKind.RESTORE && mayBackUp) {
             backups.backUpAndRestore(admin().wire);

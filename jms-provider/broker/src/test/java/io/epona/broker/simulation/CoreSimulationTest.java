@@ -67,6 +67,7 @@ class CoreSimulationTest {
             assertEquals(propertyKeys(), coverage.properties, "add them to RandomDestinationProperties");
             assertEquals(EnumSet.complementOf(EnumSet.of(BranchVerb.NULL_VAL)), coverage.verbs);
             assertNotEquals(0, coverage.compressedCount, "no compressed message was delivered");
+            assertEquals(Set.of(false, true), coverage.batchRecords, "batches must be both added and relocated");
         }
     }
 

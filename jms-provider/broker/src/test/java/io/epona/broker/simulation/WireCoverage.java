@@ -1,11 +1,15 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalRecordView;
 import io.epona.protocol.wire.BranchVerb;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Records what the runs have sent on the wire, to find gaps in the generator. */
+/** Records what the runs have sent on the wire and written to the journal, to find gaps in the generator. */
 final class WireCoverage {
     /** The template ids of frames in both directions. */
     final Set<Integer> templates = new TreeSet<>();
@@ -13,6 +17,21 @@ final class WireCoverage {
     /** The number of messages that arrived compressed at a client. */
     long compressedCount;
 
+    /** The values of {@code relocated} in the batch records that were seen in a journal. */
+    final Set<Boolean> batchRecords = new TreeSet<>();
+
     final Set<String> properties = new TreeSet<>();
     final Set<BranchVerb> verbs = EnumSet.noneOf(BranchVerb.class);
+
+    /** Scans a log, until both kinds of batch record have been seen. */
+    void addBatchRecordsOf(Journal journal) {
+        JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.appendPosition());
+        JournalRecordView record = new JournalRecordView();
+        JournalMessageRecord messages = new JournalMessageRecord();
+        while (batchRecords.size() < 2 && cursor.next(record)) {
+            if (messages.wrap(record) && messages.hasNext()) {
+                batchRecords.add(messages.isRelocated());
+            }
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalDamagedRange;
@@ -15,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Prints one line per journal record. */
+/** Prints one line per journal record, or per message of a batch record. */
 final class JournalDump implements JournalVisitor {
     static final String BATCH = "Batch";
 
@@ -57,9 +58,13 @@ final class JournalDump implements JournalVisitor {
 
     @Override
     public void onRecord(JournalRecordView view) {
-        if (isSelected(view, JournalEffectDescriber.typeName(view))) {
-            JournalEffectDescription effect = reader.describe(view);
-            print(view, effect.type(), effect.fields());
+        String type = JournalEffectDescriber.typeName(view);
+        if (isSelected(view, type) || view.type() == MessageBatchRecord.TYPE && isInRange(view)) {
+            for (JournalEffectDescription effect : reader.describe(view)) {
+                if (isSelected(view, type) || isSelected(view, effect.type())) {
+                    print(view, effect.type(), effect.fields());
+                }
+            }
         }
     }
 
@@ -71,7 +76,11 @@ final class JournalDump implements JournalVisitor {
     }
 
     private boolean isSelected(JournalRecordView view, String type) {
-        return view.position() >= from && view.position() < to && (types.isEmpty() || types.contains(type));
+        return isInRange(view) && (types.isEmpty() || types.contains(type));
+    }
+
+    private boolean isInRange(JournalRecordView view) {
+        return view.position() >= from && view.position() < to;
     }
 
     private void print(JournalRecordView view, String type, Map<String, Object> fields) {

@@ -6,6 +6,7 @@ import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -58,19 +59,20 @@ final class JournalStatistics implements JournalVisitor {
 
     @Override
     public void onRecord(JournalRecordView view) {
-        JournalEffectDescription effect = reader.describe(view);
-        content.add(effect, view.position(), view.recordLength());
-        count(effect.type(), view);
+        List<JournalEffectDescription> effects = reader.describe(view);
+        content.addAll(effects, view);
+        count(effects.get(0).type(), effects.size(), view);
     }
 
     @Override
     public void onBatch(JournalRecordView view, long syncedPosition) {
-        count(JournalDump.BATCH, view);
+        count(JournalDump.BATCH, 1, view);
     }
 
-    private void count(String type, JournalRecordView view) {
-        totalsByType.computeIfAbsent(type, t -> new RecordTotals()).add(view.recordLength());
-        total.add(view.recordLength());
+    /** @param count how many effects of the type the record stands for, as in a dump */
+    private void count(String type, int count, JournalRecordView view) {
+        totalsByType.computeIfAbsent(type, t -> new RecordTotals()).add(count, view.recordLength());
+        total.add(1, view.recordLength());
         firstMs = firstMs == NEVER ? view.timestampMs() : firstMs;
         lastMs = view.timestampMs();
         progress.at(view.position());
@@ -91,8 +93,8 @@ final class JournalStatistics implements JournalVisitor {
         private long count;
         private long length;
 
-        private void add(int recordLength) {
-            count++;
+        private void add(int added, int recordLength) {
+            count += added;
             length += recordLength;
         }
 

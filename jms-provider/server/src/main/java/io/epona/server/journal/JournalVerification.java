@@ -59,12 +59,17 @@ final class JournalVerification implements JournalVisitor {
     @Override
     public void onRecord(JournalRecordView view) {
         recordCount++;
-        JournalEffectDescription effect = reader.describe(view);
-        content.add(effect, view.position(), view.recordLength());
+        List<JournalEffectDescription> effects = reader.describe(view);
+        content.addAll(effects, view);
         if (view.version() <= EffectsSchemaVersions.SUPPORTED
-                && (message.wrap(view) && !message.stored().isIntact() || run.wrap(view) && !run.isIntact())) {
+                && (message.wrap(view) && !message.areAllIntact() || run.wrap(view) && !run.isIntact())) {
             damagedMessages.add(view.position());
         }
+        effects.forEach(this::onEffect);
+        progress.at(view.position());
+    }
+
+    private void onEffect(JournalEffectDescription effect) {
         if (effect.type().equals("MessageAdded")) {
             lastNumber = effect.messageNumbers().get(0);
             if (latest != null && latest.needsNextMessageNumber()) {
@@ -73,7 +78,6 @@ final class JournalVerification implements JournalVisitor {
         } else if (effect.type().equals("MessagesRemoved") && !lostMessages.isEmpty()) {
             onRemoved(effect);
         }
-        progress.at(view.position());
     }
 
     private void onRemoved(JournalEffectDescription effect) {
@@ -97,8 +101,12 @@ final class JournalVerification implements JournalVisitor {
 
     @Override
     public void onLost(JournalRecordView view, boolean isIntact) {
-        LostJournalRecord record = new LostJournalRecord(
-                view.position(), isIntact, isIntact ? reader.describe(view) : describeDamaged(view));
+        for (JournalEffectDescription effect : isIntact ? reader.describe(view) : describeDamaged(view)) {
+            addLost(new LostJournalRecord(view.position(), isIntact, effect));
+        }
+    }
+
+    private void addLost(LostJournalRecord record) {
         if (latest.addLost(record)) {
             for (long number : record.containedMessage()) {
                 lostMessages.computeIfAbsent(number, key -> new ArrayList<>()).add(record);
@@ -107,12 +115,12 @@ final class JournalVerification implements JournalVisitor {
     }
 
     /** Decodes a damaged record on a best-effort basis. */
-    private JournalEffectDescription describeDamaged(JournalRecordView view) {
+    private List<JournalEffectDescription> describeDamaged(JournalRecordView view) {
         try {
             return reader.describe(view);
         } catch (RuntimeException e) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
-            return new JournalEffectDescription(JournalEffectDescriber.typeName(view), Map.of());
+            return List.of(new JournalEffectDescription(JournalEffectDescriber.typeName(view), Map.of()));
         }
     }
 }

@@ -152,7 +152,7 @@ class JournalSystemTest {
         CliRun verify = journal("verify");
 
         assertEquals(CliExitCode.FAILED, verify.exitCode());
-        assertContains(verify, "isIntact=true type=MessageAdded messages=N queues=bills");
+        assertContains(verify, "isIntact=true type=TransactionCommitted");
         assertContains(verify, "isIntact=false type=MessageAdded messages=N queues=bills");
     }
 

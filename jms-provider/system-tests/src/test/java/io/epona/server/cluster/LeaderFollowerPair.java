@@ -153,7 +153,7 @@ public final class LeaderFollowerPair {
 
         @Override
         public void onRecord(JournalRecordView view) {
-            tally.add(reader.describe(view), view.position(), view.recordLength());
+            tally.addAll(reader.describe(view), view);
         }
 
         @Override

@@ -96,7 +96,7 @@ class JournalRepairSystemTest {
         CliRun repair = repair();
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
-        assertSays(repair, "isIntact=true type=MessageAdded messages=N queues=bills");
+        assertSays(repair, "isIntact=true type=TransactionCommitted");
         assertSays(repair, " lostMessages=2 ");
         assertEquals(List.of("second order", "third order"), copy.receiveAll("orders"));
         assertEquals(List.of(), copy.receiveAll("bills"));

@@ -1,0 +1,62 @@
+package io.epona.broker.inspect;
+
+import io.epona.broker.batch.MessageBatchHeader;
+import io.epona.broker.batch.MessageBatchRecord;
+import io.epona.broker.batch.MessageBatchRecordBuilder;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalVisitor;
+import io.epona.journal.segment.JournalRecordFormat;
+
+/** Presents a damaged batch record as one record per message, so that only the damaged messages are lost. */
+final class DamagedBatchSplitter {
+    private DamagedBatchSplitter() {}
+
+    /**
+     * Passes each unharmed message of a damaged record to the visitor as a complete group, and each other one as lost.
+     *
+     * @return false, having done nothing, unless the record is a batch with an intact header and not part of a transaction
+     */
+    static boolean split(JournalRecordView damaged, JournalVisitor visitor) {
+        if (!MessageBatchRecord.hasIntactHeader(damaged.buffer(), damaged.offset(), damaged.length())) {
+            return false;
+        }
+        MessageBatchRecord batch = new MessageBatchRecord().wrap(damaged.buffer(), damaged.offset());
+        MessageBatchHeader header = batch.header();
+        if (header.sequence() == 0 && !header.isRelocated()) {
+            return false;
+        }
+        int limit = damaged.offset() + damaged.length();
+        MessageBatchRecordBuilder single = new MessageBatchRecordBuilder();
+        for (int i = 0; i < batch.count(); i++) {
+            single.clear();
+            boolean isReadable = batch.isInBounds(i, limit) && single.hasRoomFor(batch.length(i));
+            single.add(
+                    damaged.buffer(),
+                    isReadable ? batch.offset(i) : damaged.offset(),
+                    isReadable ? batch.length(i) : 0,
+                    batch.checksum(i));
+            JournalRecordView record = recordOf(header.from(i), single, damaged);
+            if (batch.isIntact(i, limit)) {
+                visitor.onRecord(record);
+            } else {
+                visitor.onLost(record, false);
+            }
+        }
+        return true;
+    }
+
+    private static JournalRecordView recordOf(
+            MessageBatchHeader header, MessageBatchRecordBuilder messages, JournalRecordView original) {
+        int length = messages.encodedLength(header);
+        NioBuffer bytes = NioBuffer.allocate(JournalRecordFormat.recordLength(length));
+        JournalRecordFormat.start(bytes, 0, MessageBatchRecord.TYPE, EffectsSchemaVersions.SUPPORTED, length);
+        JournalRecordFormat.putTimestampMs(bytes, 0, original.timestampMs());
+        JournalRecordFormat.putEndsGroup(bytes, 0);
+        messages.encode(header, bytes, JournalRecordFormat.HEADER_LENGTH);
+        JournalRecordView record = new JournalRecordView();
+        record.point(bytes, 0, original.position());
+        return record;
+    }
+}
