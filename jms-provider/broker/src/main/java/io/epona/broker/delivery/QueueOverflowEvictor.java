@@ -5,6 +5,7 @@ import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.destination.DestinationBacklog;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
@@ -110,9 +111,12 @@ public final class QueueOverflowEvictor {
             return;
         }
         dropped.clear();
+        if (!owner.isPending() && !backlog.limits().isForOldest()) {
+            correctOldestArrival(backlog);
+        }
         // After a restart, messages that look ready may still be with consumers that have not resumed yet.
         boolean isKnown = !owner.isPending() && owner.queue().awaitedHolders().isEmpty();
-        Result result = isKnown ? trim(backlog, clock.time()) : Result.DEFERRED;
+        Result result = isKnown && left > 0 ? trim(backlog, clock.time()) : Result.DEFERRED;
         if (!dropped.isEmpty()) {
             effects.require(Durability.OS).run(() -> deliveries.removal().record(owner.queue(), dropped, true));
         }
@@ -135,6 +139,14 @@ public final class QueueOverflowEvictor {
                     backlog.destination().uri(),
                     owner.queue().name(),
                     backlog.readyCount());
+        }
+    }
+
+    /** The send gate does not read messages, so the age of the oldest must be right before it reaches the limit. */
+    private void correctOldestArrival(DestinationBacklog backlog) {
+        QueueObserverView entries = backlog.owner().entries();
+        while (left > 0 && backlog.findOldest() && backlog.owner().correctArrival(entries.chunk(), entries.index())) {
+            left--;
         }
     }
 

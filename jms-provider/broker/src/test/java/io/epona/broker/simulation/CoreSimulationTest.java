@@ -91,6 +91,11 @@ class CoreSimulationTest {
     }
 
     @Test
+    void shouldCountTheAgeOfADelayedMessageFromItsDueTimeAfterACrash() {
+        check.run(911_409);
+    }
+
+    @Test
     void shouldRepeatARunExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {
             assertEquals(check.trace(seed), check.trace(seed), "seed=" + seed);
