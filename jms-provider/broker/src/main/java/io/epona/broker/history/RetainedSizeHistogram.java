@@ -54,7 +54,7 @@ public final class RetainedSizeHistogram {
         Extent newest = extents.peekLast();
         if (newest == null || isClosed(newest, number, retention)) {
             long expired = expiredUpTo(retention, TimeUnit.MICROSECONDS.toMillis(number));
-            mergeUpTo(expired);
+            mergeUpTo(expired, Math.max(segmentLength, bytes / MAX_PARTS));
             long retained = bytesAfter(expired);
             extentLimit =
                     Math.min(Math.max(MIN_LENGTH, retained / PARTS), Math.max(segmentLength, retained / MAX_PARTS));
@@ -73,18 +73,23 @@ public final class RetainedSizeHistogram {
                         && TimeUnit.MICROSECONDS.toMillis(nextNumber - extent.first) > retention.ms() / PARTS;
     }
 
-    /** Expired messages may stay in the log for long. One extent suffices for all of them. */
-    private void mergeUpTo(long number) {
-        Extent merged = extents.pollFirst();
+    /**
+     * Expired messages may stay in the log for long, and need few extents. A single one would not do: if a limit is raised,
+     * they are retained again, and all of them would stay until the last may go.
+     */
+    private void mergeUpTo(long number, long maxBytes) {
+        ArrayDeque<Extent> merged = new ArrayDeque<>();
         while (!extents.isEmpty() && extents.getFirst().last <= number) {
             Extent next = extents.removeFirst();
-            next.first = merged.first;
-            next.bytes += merged.bytes;
-            merged = next;
+            Extent previous = merged.peekLast();
+            if (previous != null && previous.bytes + next.bytes <= maxBytes) {
+                previous.last = next.last;
+                previous.bytes += next.bytes;
+            } else {
+                merged.add(next);
+            }
         }
-        if (merged != null) {
-            extents.addFirst(merged);
-        }
+        merged.descendingIterator().forEachRemaining(extents::addFirst);
     }
 
     void append(Extent extent) {

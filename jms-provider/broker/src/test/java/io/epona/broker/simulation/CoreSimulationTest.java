@@ -96,6 +96,11 @@ class CoreSimulationTest {
     }
 
     @Test
+    void shouldBoundTheLogAfterARetentionLimitWasRaised() {
+        check.run(911_264);
+    }
+
+    @Test
     void shouldRepeatARunExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {
             assertEquals(check.trace(seed), check.trace(seed), "seed=" + seed);
