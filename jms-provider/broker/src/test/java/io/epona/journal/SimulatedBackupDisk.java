@@ -20,7 +20,7 @@ public final class SimulatedBackupDisk {
         return images;
     }
 
-    /** What a power loss leaves now if nothing unsynced has reached the disk. */
+    /** The files after a power loss at this moment, if nothing unsynced has reached the disk. */
     public StorageDirectory syncedPart() {
         return disk.afterCrash(new SimulatedDisk.Crash(new Random(0), 0, 512));
     }

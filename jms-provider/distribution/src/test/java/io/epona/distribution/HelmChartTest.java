@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What Helm makes of the chart. {@link HelmReleaseSystemTest} runs the result. */
+/** Checks the manifests that Helm renders from the chart. {@link HelmReleaseSystemTest} runs the result. */
 class HelmChartTest {
     @TempDir
     private Path directory;

@@ -12,5 +12,5 @@ public interface CreditedProducer {
     void grantCredit();
 
     /** Grants a quarter of the window. Whether the rest must be withheld is decided anew. */
-    void grantQuarter();
+    void grantIncrement();
 }

@@ -114,7 +114,7 @@ public final class DeliveryPriority {
                 all.remove();
             }
         }
-        due.forEach(CreditedProducer::grantQuarter);
+        due.forEach(CreditedProducer::grantIncrement);
     }
 
     /** Forgets queues after their last report, even if no frame triggers another duty cycle. */

@@ -53,7 +53,7 @@ public final class IngestRateLimit {
     private void release() {
         List<CreditedProducer> due = List.copyOf(held);
         held.clear();
-        due.forEach(CreditedProducer::grantQuarter);
+        due.forEach(CreditedProducer::grantIncrement);
     }
 
     /** Stops withholding a producer's credit, without granting it. */

@@ -150,7 +150,7 @@ final class ProducerCredit implements ProducerThrottle.Waiter, CreditedProducer 
     }
 
     @Override
-    public void grantQuarter() {
+    public void grantIncrement() {
         if (!throttle.mustWait(this)) {
             grant(Math.min(window / 4, toReturn - fullWindow + window));
             replenish(0);

@@ -13,7 +13,7 @@ public final class HistoryRunEncoder {
     /** The most that a run holds, unless it is one larger message. */
     public static final int MAX_LENGTH = 256 * 1024;
 
-    /** What a run adds to each message. */
+    /** The overhead per message in a run, in bytes. */
     public static final int MESSAGE_OVERHEAD = HistoryArchivedEncoder.MessagesEncoder.sbeBlockLength()
             + HistoryArchivedEncoder.MessagesEncoder.messageHeaderLength();
 

@@ -8,7 +8,7 @@ public sealed interface BrokerDefinition
     /** One of {@link BrokerDefinitions#KINDS}. */
     String kind();
 
-    /** What identifies it, as {@code key=value} pairs for messages. */
+    /** Its identity, as {@code key=value} pairs for messages. */
     String describe();
 
     /** Its JSON fields. */

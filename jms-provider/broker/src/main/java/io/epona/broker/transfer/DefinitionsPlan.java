@@ -19,7 +19,7 @@ public final class DefinitionsPlan {
     private final List<Step> steps = new ArrayList<>();
     private final boolean mayOverwrite;
 
-    /** What happens to one definition. */
+    /** The planned action for one definition. */
     public enum Action {
         CREATE,
         UPDATE,

@@ -79,7 +79,7 @@ class IngestRateLimitTest implements BrokerEventLoop, CreditedProducer {
     }
 
     @Override
-    public void grantQuarter() {
+    public void grantIncrement() {
         grantCount++;
     }
 }

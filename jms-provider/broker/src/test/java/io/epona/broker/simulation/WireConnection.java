@@ -50,7 +50,7 @@ final class WireConnection {
     private ScramKeys keys;
     private boolean isCompressionAccepted;
 
-    /** What a client does about compression. */
+    /** A client's support for compression. */
     enum Compression {
         /** It speaks the last protocol version without compression. */
         UNSUPPORTED,

@@ -39,7 +39,7 @@ final class ConfigEnvironment {
             "EPONA_HOME",
             "EPONA_VERSION");
 
-    /** What Kubernetes injects, as {@code name=value}, for services such as {@code epona} and {@code epona-http}. */
+    /** The variables that Kubernetes injects, as {@code name=value}, for services such as {@code epona} and {@code epona-http}. */
     private static final String SERVICE_LINK = "\\w+_PORT=(tcp|udp|sctp)://.*"
             + "|\\w+_SERVICE_(HOST|PORT(_\\w+)?)=.*"
             + "|\\w+_PORT_\\d+_(TCP|UDP|SCTP)(_\\w+)?=.*";
