@@ -94,6 +94,10 @@ public final class DeliveryPriority {
         return false;
     }
 
+    public boolean isHolding(CreditedProducer producer) {
+        return held.containsKey(producer);
+    }
+
     /** Grants the credit that is due. Called in each duty cycle, after dispatch. */
     public void release() {
         if (held.isEmpty()) {

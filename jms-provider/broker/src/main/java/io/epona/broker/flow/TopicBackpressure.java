@@ -31,9 +31,6 @@ public final class TopicBackpressure {
     /** A subscriber that is this many times slower than the fastest does not hold producers back. */
     private static final int SLOW_FACTOR = 4;
 
-    /** A producer that has not been limited for this long gets its full window back. */
-    private static final long WINDOW_RESTORE_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final BrokerEventLoop loop;
     private final Map<MessageQueue, Subscriber> subscribers = new IdentityHashMap<>();
     private final Map<CreditedProducer, CreditHold> held = new LinkedHashMap<>();
@@ -77,7 +74,6 @@ public final class TopicBackpressure {
         long nowNs = loop.nanoTime();
         CreditHold hold = find(target, length, nowNs, 1);
         if (hold == null) {
-            producer.restoreWindow(nowNs - WINDOW_RESTORE_NS);
             return false;
         }
         held.put(producer, hold);

@@ -6,10 +6,12 @@ import io.epona.broker.flow.CreditedProducer;
 import io.epona.broker.flow.DeliveryPriority;
 import io.epona.broker.flow.IngestRateLimit;
 import io.epona.broker.flow.TopicBackpressure;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +19,15 @@ import java.util.function.Consumer;
  * messages. Event loop only.
  */
 final class ProducerCredit implements ProducerThrottle.Waiter, CreditedProducer {
+    /** A limited window doubles at this interval. Restoring it at once would let in a burst that delays all consumers. */
+    private static final long GROWTH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long MIN_GROWN_WINDOW = 64 * 1024;
+
+    /** The window for unconfirmed sends while consumers are starved. Nothing else limits them, so it is all queueing delay. */
+    private static final long OVERLOAD_WINDOW = 256 * 1024;
+
+    private final BrokerEventLoop loop;
     private final BrokerFrameEncoder frames;
     private final ProducerThrottle throttle;
     private final TopicBackpressure topicBackpressure;
@@ -27,7 +38,7 @@ final class ProducerCredit implements ProducerThrottle.Waiter, CreditedProducer 
     private final long fullWindow;
     private long credit;
     private long toReturn;
-    /** The current window. It is below the full window while topic backpressure limits the producer. */
+    /** The current window. It is below the full window while backpressure limits the producer. */
     private long window;
 
     private long limitedNs;
@@ -41,6 +52,7 @@ final class ProducerCredit implements ProducerThrottle.Waiter, CreditedProducer 
 
     /** @param client writes to the client's socket, if there is one */
     ProducerCredit(BrokerSessionDependencies service, int session, Consumer<Consumer<ClientSocket>> client) {
+        this.loop = service.loop();
         this.frames = service.frames();
         this.throttle = service.throttle();
         this.topicBackpressure = service.topicBackpressure();
@@ -104,8 +116,12 @@ final class ProducerCredit implements ProducerThrottle.Waiter, CreditedProducer 
             return;
         }
         toReturn += bytes;
-        if (isDue() && !mustWaitForSubscribers(target, bytes) && !mustWait()) {
+        if (!isDue() || mustWaitForSubscribers(target, bytes)) {
+            return;
+        } else if (!mustWait()) {
             grantCredit();
+        } else if (deliveryPriority.isHolding(this)) {
+            limit(Math.min(window, OVERLOAD_WINDOW), loop.nanoTime());
         }
     }
 
@@ -136,16 +152,12 @@ final class ProducerCredit implements ProducerThrottle.Waiter, CreditedProducer 
         limitedNs = nowNs;
     }
 
-    @Override
-    public void restoreWindow(long sinceNs) {
-        if (limitedNs - sinceNs < 0) {
-            window = fullWindow;
-        }
-    }
-
     /** Grants the client the returned credit, as far as the window allows. */
     @Override
     public void grantCredit() {
+        if (window < fullWindow && loop.nanoTime() - limitedNs >= GROWTH_INTERVAL_NS) {
+            limit(Math.max(2 * window, MIN_GROWN_WINDOW), loop.nanoTime());
+        }
         grant(toReturn - fullWindow + window);
     }
 

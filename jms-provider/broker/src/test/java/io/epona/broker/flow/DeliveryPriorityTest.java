@@ -73,6 +73,22 @@ class DeliveryPriorityTest {
         core.pass(50);
         collect();
 
+        assertTrue(credit > 0, "credit=" + credit);
+    }
+
+    @Test
+    void shouldShrinkTheWindowUnderOverloadAndThenDoubleIt() throws Exception {
+        run(3, 200, true);
+        core.pass(50);
+        collect();
+        assertTrue(credit <= WINDOW / 8, "credit=" + credit);
+
+        for (int doubling = 1; doubling <= 3; doubling++) {
+            core.pass(500);
+            run(1, 0, false);
+            assertTrue(credit <= WINDOW / 8 << doubling, "credit=" + credit);
+        }
+
         assertTrue(credit > WINDOW / 2, "credit=" + credit);
     }
 

@@ -69,11 +69,6 @@ class IngestRateLimitTest implements BrokerEventLoop, CreditedProducer {
     }
 
     @Override
-    public void restoreWindow(long sinceNs) {
-        throw new AssertionError("window is restored");
-    }
-
-    @Override
     public void grantCredit() {
         throw new AssertionError("all credit is granted at once");
     }
