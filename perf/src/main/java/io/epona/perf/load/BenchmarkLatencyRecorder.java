@@ -1,6 +1,7 @@
 package io.epona.perf.load;
 
 import io.epona.perf.load.BenchmarkProgressListener.Stage;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -51,6 +52,14 @@ final class BenchmarkLatencyRecorder {
     /** As {@link #takeSends}. */
     Histogram takeDeliveries(Stage stage) {
         return deliveries.take(stage);
+    }
+
+    /** Forgets the counted latencies, because the measurement starts anew. */
+    void discardCounted() {
+        for (Series series : List.of(sends, deliveries)) {
+            series.take(Stage.MEASURING);
+            series.totals[Series.COUNTED].reset();
+        }
     }
 
     /** All counted send latencies taken so far. */

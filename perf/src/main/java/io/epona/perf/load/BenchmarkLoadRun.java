@@ -6,6 +6,7 @@ import io.epona.perf.load.BenchmarkProgressListener.Stage;
 import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import io.epona.perf.load.BenchmarkThroughputMeter.Reading;
 import io.epona.perf.machine.BenchmarkCpuMeter;
+import io.epona.perf.machine.StealTime;
 import io.epona.perf.result.BenchmarkCpuCost;
 import io.epona.perf.result.BenchmarkThroughput;
 import io.epona.perf.workload.BenchmarkProducerSettings;
@@ -48,6 +49,7 @@ public final class BenchmarkLoadRun {
     private final BenchmarkTimeline timeline;
     private final BenchmarkLatencyRecorder latencies;
     private final BenchmarkWarmUp warmUp;
+    private final BenchmarkStealMonitor steal;
     /** A run on the quiet queue follows the timeline of the main run, and never sends at full speed. */
     private final boolean isQuietQueue;
 
@@ -94,6 +96,7 @@ public final class BenchmarkLoadRun {
         workload = scope.workload();
         latencies = new BenchmarkLatencyRecorder(timeline);
         warmUp = new BenchmarkWarmUp(workload, timeline, cpu);
+        steal = new BenchmarkStealMonitor(timeline, StealTime::totalNs, warmUp.isAdaptive() && !isQuietQueue);
         clients = new BenchmarkClients(driver, scope, faults);
         int limit = workload.span().isBacklog() ? 0 : workload.sending().inFlightLimit();
         flow = new BenchmarkInFlightLimiter(
@@ -124,7 +127,7 @@ public final class BenchmarkLoadRun {
                 latencies.allSends(),
                 latencies.allDeliveries(),
                 new BenchmarkDeliveryVerifier(workload, clients.ledgers(), clients.receipts()).verify(faults.texts()),
-                warmUp.result(),
+                warmUp.result(steal.share()),
                 cpuCost(),
                 new Histogram(0));
     }
@@ -228,8 +231,15 @@ public final class BenchmarkLoadRun {
         boolean isMeasuring = false;
         while (true) {
             long nowNs = System.nanoTime();
-            if (!isMeasuring && nowNs - timeline.measuredNs() >= 0) {
+            if (isMeasuring && end == null) {
+                steal.check(nowNs);
+            }
+            if (isMeasuring && nowNs - timeline.measuredNs() < 0) {
+                latencies.discardCounted();
+                isMeasuring = false;
+            } else if (!isMeasuring && nowNs - timeline.measuredNs() >= 0) {
                 start = readBoundary();
+                steal.onStart(nowNs);
                 isMeasuring = true;
             }
             if (end == null && nowNs - timeline.endNs() >= 0) {
@@ -247,7 +257,8 @@ public final class BenchmarkLoadRun {
             }
             long boundaryNs = isMeasuring ? timeline.endNs() : timeline.measuredNs();
             long nextNs = Math.min(meter.nextTickNs(), end == null ? boundaryNs : limitNs);
-            if (left.await(Math.max(1, nextNs - nowNs), TimeUnit.NANOSECONDS)) {
+            long waitNs = Math.min(nextNs - nowNs, BenchmarkStealMonitor.CHECK_INTERVAL_NS);
+            if (left.await(Math.max(1, waitNs), TimeUnit.NANOSECONDS)) {
                 break;
             }
         }

@@ -66,8 +66,13 @@ final class BenchmarkWarmUp {
                 measuredNs + TimeUnit.MILLISECONDS.toNanos(workload.span().durationMs()));
     }
 
-    BenchmarkWarmUpResult result() {
+    /** Whether the warm-up may be extended, because its length is not fixed. */
+    boolean isAdaptive() {
+        return minNs != maxNs;
+    }
+
+    BenchmarkWarmUpResult result(double stealShare) {
         long endNs = isDecided ? timeline.measuredNs() : System.nanoTime();
-        return new BenchmarkWarmUpResult((endNs - firstNs) / 1e9, minNs != maxNs && !detector.isSteady());
+        return new BenchmarkWarmUpResult((endNs - firstNs) / 1e9, isAdaptive() && !detector.isSteady(), stealShare);
     }
 }

@@ -58,6 +58,7 @@ public final class BenchmarkTextReport {
                 + " µs\nwarm-up: "
                 + BenchmarkNumberFormat.significant(result.warmUp().seconds()) + " s"
                 + (result.warmUp().isCutShort() ? ", NOT STEADY at its limit (see --max-warmup)" : "")
+                + result.warmUp().stealRemark()
                 + "\ndurable when confirmed: " + result.durability() + "\n";
     }
 

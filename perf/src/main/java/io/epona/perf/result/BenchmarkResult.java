@@ -105,7 +105,7 @@ public record BenchmarkResult(
                 // Files of earlier versions lack these fields.
                 fields.has("warmUp")
                         ? BenchmarkWarmUpResult.of(fields.object("warmUp"))
-                        : new BenchmarkWarmUpResult(0, false),
+                        : new BenchmarkWarmUpResult(0, false, 0),
                 fields.has("cpuPerMessage")
                         ? BenchmarkCpuCost.of(fields.object("cpuPerMessage"))
                         : new BenchmarkCpuCost(0, 0),

@@ -7,13 +7,25 @@ import java.util.Map;
  *
  * @param seconds its length
  * @param isCutShort whether it ended at its limit, before the run was steady; false if its length was fixed
+ * @param stealShare the share of the CPU time that the hypervisor stole during the measurement that followed
  */
-public record BenchmarkWarmUpResult(double seconds, boolean isCutShort) {
+public record BenchmarkWarmUpResult(double seconds, boolean isCutShort, double stealShare) {
+    /** More steal than this disturbs a measurement. */
+    public static final double TOLERATED_STEAL = 0.02;
+
+    /** A remark for reports, with a leading comma; empty unless steal has disturbed the measurement. */
+    public String stealRemark() {
+        return stealShare > TOLERATED_STEAL ? ", " + Math.round(100 * stealShare) + " % CPU steal" : "";
+    }
+
     Map<String, Object> toMap() {
-        return Map.of("seconds", seconds, "cutShort", isCutShort);
+        return Map.of("seconds", seconds, "cutShort", isCutShort, "stealShare", stealShare);
     }
 
     static BenchmarkWarmUpResult of(BenchmarkJsonFieldReader fields) {
-        return new BenchmarkWarmUpResult(fields.number("seconds"), fields.flag("cutShort"));
+        return new BenchmarkWarmUpResult(
+                fields.number("seconds"),
+                fields.flag("cutShort"),
+                fields.map().containsKey("stealShare") ? fields.number("stealShare") : 0);
     }
 }

@@ -33,7 +33,9 @@ record BenchmarkRunFigures(Map<String, Double> figures, String mark, RunConditio
             return new RunConditions(
                     result.provider().getOrDefault("description", "") + version,
                     result.durability(),
-                    Math.round(result.warmUp().seconds()) + (result.warmUp().isCutShort() ? ", not steady" : ""));
+                    Math.round(result.warmUp().seconds())
+                            + (result.warmUp().isCutShort() ? ", not steady" : "")
+                            + result.warmUp().stealRemark());
         }
     }
 
