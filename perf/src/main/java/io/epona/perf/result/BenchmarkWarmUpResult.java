@@ -13,9 +13,12 @@ public record BenchmarkWarmUpResult(double seconds, boolean isCutShort, double s
     /** More steal than this disturbs a measurement. */
     public static final double TOLERATED_STEAL = 0.02;
 
+    /** The end of every {@link #stealRemark} that is not empty. */
+    public static final String STEAL_REMARK_END = " % CPU steal";
+
     /** A remark for reports, with a leading comma; empty unless steal has disturbed the measurement. */
     public String stealRemark() {
-        return stealShare > TOLERATED_STEAL ? ", " + Math.round(100 * stealShare) + " % CPU steal" : "";
+        return stealShare > TOLERATED_STEAL ? ", " + Math.round(100 * stealShare) + STEAL_REMARK_END : "";
     }
 
     Map<String, Object> toMap() {

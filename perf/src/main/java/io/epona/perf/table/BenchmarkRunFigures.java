@@ -4,6 +4,7 @@ import io.epona.perf.report.BenchmarkMetric;
 import io.epona.perf.result.BenchmarkJsonCodec;
 import io.epona.perf.result.BenchmarkJsonFieldReader;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.BenchmarkWarmUpResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,10 @@ record BenchmarkRunFigures(Map<String, Double> figures, String mark, RunConditio
      * @param warmUp the length of the warm-up, and whether it was cut short
      */
     record RunConditions(String provider, String durability, String warmUp) {
+        boolean isDisturbedBySteal() {
+            return warmUp.endsWith(BenchmarkWarmUpResult.STEAL_REMARK_END);
+        }
+
         static RunConditions of(BenchmarkResult result) {
             String version =
                     result.provider().get("settings") instanceof Map<?, ?> settings && settings.containsKey("version")

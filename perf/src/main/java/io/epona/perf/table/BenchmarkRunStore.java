@@ -24,7 +24,7 @@ final class BenchmarkRunStore {
         this.isResumed = isResumed;
     }
 
-    /** The figures of a finished run with this name and command. */
+    /** The figures of a finished run with this name and command, unless CPU steal disturbed it. */
     Optional<BenchmarkRunFigures> find(String name, List<String> command) throws IOException {
         Path file = file(name);
         if (!isResumed || !Files.exists(file)) {
@@ -34,6 +34,7 @@ final class BenchmarkRunStore {
                 new BenchmarkJsonFieldReader(file.toString(), BenchmarkJsonCodec.readFile(file));
         return fields.texts("command").equals(command)
                 ? Optional.of(BenchmarkRunFigures.ofMap(fields))
+                        .filter(run -> !run.conditions().isDisturbedBySteal())
                 : Optional.empty();
     }
 
