@@ -193,13 +193,13 @@ public final class BenchmarkLoadRun {
         // Stagger the producers so that they do not all send at the same instant.
         long offsetNs = (long) (producer * 1e9 / sending.ratePerS());
         Supplier<BenchmarkSendPacer> schedule =
-                () -> BenchmarkSendPacer.openLoop(timeline.scheduledNs() + offsetNs, timeline.measuredNs(), ratePerS);
+                () -> BenchmarkSendPacer.openLoop(timeline.scheduledNs() + offsetNs, timeline::measuredNs, ratePerS);
         if (timeline.scheduledNs() == firstNs) {
             return schedule.get();
         }
         BenchmarkSendPacer first = warmUp.startsFast() && !isQuietQueue
                 ? fastWarmUp(firstNs)
-                : BenchmarkSendPacer.openLoop(firstNs + offsetNs, firstNs, ratePerS);
+                : BenchmarkSendPacer.openLoop(firstNs + offsetNs, () -> firstNs, ratePerS);
         return BenchmarkSendPacer.switchingAt(timeline::scheduledNs, first, schedule);
     }
 

@@ -35,17 +35,18 @@ interface BenchmarkSendPacer {
      * slow.
      *
      * @param startNs time of the first message
-     * @param measuredNs end of the warm-up
+     * @param warmUpEndNs end of the warm-up, which moves if the measurement is restarted
      * @param ratePerS messages per second
      */
-    static BenchmarkSendPacer openLoop(long startNs, long measuredNs, double ratePerS) {
+    static BenchmarkSendPacer openLoop(long startNs, LongSupplier warmUpEndNs, double ratePerS) {
         double intervalNs = 1e9 / ratePerS;
-        long firstMeasured = (long) Math.ceil((measuredNs - startNs) / intervalNs);
         return new BenchmarkSendPacer() {
             private long count;
 
             @Override
             public long awaitNext() {
+                long measuredNs = warmUpEndNs.getAsLong();
+                long firstMeasured = (long) Math.ceil((measuredNs - startNs) / intervalNs);
                 // Branch-free: a branch first taken at the start of the measurement would cause a deoptimization.
                 long isLeftOut = (count - firstMeasured & measuredNs - 1 - System.nanoTime()) >> Long.SIZE - 1;
                 count += firstMeasured - count & isLeftOut;

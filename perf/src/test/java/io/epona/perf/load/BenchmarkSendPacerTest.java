@@ -9,7 +9,7 @@ class BenchmarkSendPacerTest {
     @Test
     void shouldKeepTheScheduleOfALateSender() {
         long startNs = System.nanoTime() - 1_000_000_000L;
-        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, startNs, 1_000);
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, () -> startNs, 1_000);
 
         for (int i = 0; i < 1_000; i++) {
             assertEquals(startNs + i * 1_000_000L, pace.awaitNext());
@@ -20,17 +20,29 @@ class BenchmarkSendPacerTest {
     void shouldSkipSendsLeftOverFromTheWarmUp() {
         long startNs = System.nanoTime() - 2_000_000_000L;
         long measuredNs = startNs + 1_000_000_000L;
-        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, measuredNs, 1_000);
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, () -> measuredNs, 1_000);
 
         assertEquals(measuredNs, pace.awaitNext());
         assertEquals(measuredNs + 1_000_000L, pace.awaitNext(), "what is late since then is not left out");
     }
 
     @Test
+    void shouldSkipSendsLeftOverFromADiscardedMeasurement() {
+        long startNs = System.nanoTime() - 2_000_000_000L;
+        long[] measuredNs = {startNs};
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, () -> measuredNs[0], 1_000);
+        pace.awaitNext();
+
+        measuredNs[0] += 1_000_000_000L;
+
+        assertEquals(measuredNs[0], pace.awaitNext());
+    }
+
+    @Test
     void shouldNotSendAheadOfSchedule() {
         long startNs = System.nanoTime() + 20_000_000L;
 
-        long intendedNs = BenchmarkSendPacer.openLoop(startNs, startNs, 1).awaitNext();
+        long intendedNs = BenchmarkSendPacer.openLoop(startNs, () -> startNs, 1).awaitNext();
 
         assertEquals(startNs, intendedNs);
         assertTrue(System.nanoTime() - startNs >= 0);
@@ -39,7 +51,7 @@ class BenchmarkSendPacerTest {
     @Test
     void shouldNotDriftAtFractionalNanosecondIntervals() {
         long startNs = System.nanoTime() - 10_000_000_000L;
-        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, startNs, 30_000);
+        BenchmarkSendPacer pace = BenchmarkSendPacer.openLoop(startNs, () -> startNs, 30_000);
         long last = 0;
         for (int i = 0; i <= 300_000; i++) {
             last = pace.awaitNext();
