@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         name = "table",
         sortOptions = false,
         description =
-                "Measures the benchmark table of the manual, in about 40 minutes on two cores. Runs Epona and its peers in turn, prints medians, ranges and ratios, and plots latency against throughput.")
+                "Measures the benchmark table of the manual, in about an hour on two cores. Runs Epona and its peers in turn, prints medians, ranges and ratios, and plots latency against throughput.")
 final class BenchmarkTableCommand implements Callable<Integer> {
     private static final String NO_PEERS = "none";
     private static final double DURATION_S = 5;

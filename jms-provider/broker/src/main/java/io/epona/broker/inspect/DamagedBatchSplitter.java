@@ -6,19 +6,20 @@ import io.epona.broker.batch.MessageBatchRecordBuilder;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalRecordView;
-import io.epona.journal.JournalVisitor;
 import io.epona.journal.segment.JournalRecordFormat;
+import java.util.function.Consumer;
 
 /** Presents a damaged batch record as one record per message, so that only the damaged messages are lost. */
-final class DamagedBatchSplitter {
+public final class DamagedBatchSplitter {
     private DamagedBatchSplitter() {}
 
     /**
-     * Passes each unharmed message of a damaged record to the visitor as a complete group, and each other one as lost.
+     * Passes on each message of a damaged record as a complete group at that record's position.
      *
      * @return false, having done nothing, unless the record is a batch with an intact header and not part of a transaction
      */
-    static boolean split(JournalRecordView damaged, JournalVisitor visitor) {
+    public static boolean split(
+            JournalRecordView damaged, Consumer<JournalRecordView> onUnharmed, Consumer<JournalRecordView> onLost) {
         if (!MessageBatchRecord.hasIntactHeader(damaged.buffer(), damaged.offset(), damaged.length())) {
             return false;
         }
@@ -37,12 +38,7 @@ final class DamagedBatchSplitter {
                     isReadable ? batch.offset(i) : damaged.offset(),
                     isReadable ? batch.length(i) : 0,
                     batch.checksum(i));
-            JournalRecordView record = recordOf(header.from(i), single, damaged);
-            if (batch.isIntact(i, limit)) {
-                visitor.onRecord(record);
-            } else {
-                visitor.onLost(record, false);
-            }
+            (batch.isIntact(i, limit) ? onUnharmed : onLost).accept(recordOf(header.from(i), single, damaged));
         }
         return true;
     }

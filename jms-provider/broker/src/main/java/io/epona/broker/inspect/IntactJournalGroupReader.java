@@ -97,7 +97,8 @@ public final class IntactJournalGroupReader {
 
         @Override
         public void onLost(JournalRecordView view, boolean isIntact) {
-            boolean isSplit = !isIntact && DamagedBatchSplitter.split(view, visitor);
+            boolean isSplit = !isIntact
+                    && DamagedBatchSplitter.split(view, visitor::onRecord, lost -> visitor.onLost(lost, false));
             if (isSplit || !isIntact && view.endsGroup()) {
                 isBehindDamage = false;
             }

@@ -13,7 +13,7 @@ final class DamagedJournalRegion {
     private static final int SHOWN_LIMIT = 100;
 
     private final JournalDamagedRange damage;
-    private final long lastNumberBefore;
+    private long lastNumberBefore;
     private final List<LostJournalRecord> lost = new ArrayList<>();
     private long firstNumberAfter;
     private int lostCount;
@@ -48,12 +48,18 @@ final class DamagedJournalRegion {
         return isUnknown;
     }
 
-    boolean needsNextMessageNumber() {
-        return firstNumberAfter == 0;
+    /** Whether a record at this position was salvaged from the region. */
+    boolean contains(long position) {
+        return position < damage.endPosition();
     }
 
-    void setNextMessageNumber(long number) {
-        firstNumberAfter = number;
+    /** Notes a message that was added after the start of the region. Those of a damaged batch may precede the lost ones. */
+    void onMessage(long number, long position) {
+        if (contains(position) && lostCount == 0) {
+            lastNumberBefore = number;
+        } else if (firstNumberAfter == 0) {
+            firstNumberAfter = number;
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.batch.MessageBatchRecord;
+import io.epona.broker.inspect.DamagedBatchSplitter;
 import io.epona.broker.inspect.JournalEffectDescriber;
 import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalDamagedRange;
@@ -117,6 +118,12 @@ final class JournalDump implements JournalVisitor {
 
     @Override
     public void onLost(JournalRecordView view, boolean isIntact) {
+        if (isIntact || !DamagedBatchSplitter.split(view, this::onRecord, lost -> printLost(lost, false))) {
+            printLost(view, isIntact);
+        }
+    }
+
+    private void printLost(JournalRecordView view, boolean isIntact) {
         if (isSelected(view, JournalEffectDescriber.typeName(view))) {
             err.println("lost record: position=" + view.position() + " type=" + JournalEffectDescriber.typeName(view)
                     + " intact=" + isIntact);

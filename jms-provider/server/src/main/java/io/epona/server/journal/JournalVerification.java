@@ -58,22 +58,22 @@ final class JournalVerification implements JournalVisitor {
 
     @Override
     public void onRecord(JournalRecordView view) {
-        recordCount++;
+        recordCount += latest != null && latest.contains(view.position()) ? 0 : 1;
         List<JournalEffectDescription> effects = reader.describe(view);
         content.addAll(effects, view);
         if (view.version() <= EffectsSchemaVersions.SUPPORTED
                 && (message.wrap(view) && !message.areAllIntact() || run.wrap(view) && !run.isIntact())) {
             damagedMessages.add(view.position());
         }
-        effects.forEach(this::onEffect);
+        effects.forEach(effect -> onEffect(effect, view.position()));
         progress.at(view.position());
     }
 
-    private void onEffect(JournalEffectDescription effect) {
+    private void onEffect(JournalEffectDescription effect, long position) {
         if (effect.type().equals("MessageAdded")) {
             lastNumber = effect.messageNumbers().get(0);
-            if (latest != null && latest.needsNextMessageNumber()) {
-                latest.setNextMessageNumber(lastNumber);
+            if (latest != null) {
+                latest.onMessage(lastNumber, position);
             }
         } else if (effect.type().equals("MessagesRemoved") && !lostMessages.isEmpty()) {
             onRemoved(effect);

@@ -27,6 +27,9 @@ class BatchRepairSystemTest {
     private static final int COUNT = 2_000;
     private static final Pattern SECOND_IN_BATCH = Pattern.compile("batchIndex=1 .*(order-\\d+-end)");
 
+    private static final Pattern NEIGHBOURS =
+            Pattern.compile("lastBefore=(\\d+) firstBehind=(\\d+) .*? messages=(\\d+)");
+
     @TempDir
     private Path directory;
 
@@ -77,6 +80,25 @@ class BatchRepairSystemTest {
         for (int i = 0; i < survivors.size(); i++) {
             assertTrue(export.out().get(1 + i).contains(survivors.get(i)), survivors.get(i));
         }
+    }
+
+    @Test
+    void shouldDumpAllOtherMessages() throws Exception {
+        CliRun dump = CliRun.run("", "journal", "dump", original.toString(), "--type", "MessageAdded");
+
+        assertEquals(CliExitCode.FAILED, dump.exitCode());
+        assertEquals(survivors.size(), dump.out().size());
+    }
+
+    @Test
+    void shouldNameTheNeighboursOfTheDamagedMessage() throws Exception {
+        CliRun verify = CliRun.run("", "journal", "verify", original.toString());
+
+        Matcher numbers = NEIGHBOURS.matcher(String.join(" ", verify.out()));
+        assertTrue(numbers.find(), verify::toString);
+        long lost = Long.parseLong(numbers.group(3));
+        assertEquals(lost - 1, Long.parseLong(numbers.group(1)));
+        assertTrue(lost < Long.parseLong(numbers.group(2)), verify::toString);
     }
 
     /** Closing the context waits for the completions, and the tests notice a missing message. */
