@@ -46,13 +46,16 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
-    private final ExceptionListenerDispatcher failures = new ExceptionListenerDispatcher();
-    private final ConnectionConsumerSet connectionConsumers = new ConnectionConsumerSet(this, failures::add);
-    private final ConnectionSessionSet sessions = new ConnectionSessionSet(lock, connectionConsumers);
+    private final ExceptionListenerDispatcher failures;
+    private final ConnectionConsumerSet connectionConsumers;
+    private final ConnectionSessionSet sessions;
 
     private EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
             throws JMSException {
         this.runtime = runtime;
+        this.failures = new ExceptionListenerDispatcher(runtime.client().platform());
+        this.connectionConsumers = new ConnectionConsumerSet(this, failures::add);
+        this.sessions = new ConnectionSessionSet(lock, connectionConsumers);
         this.uri = target.uri();
         this.domain = domain;
         this.clientId = uri.clientId() == null ? null : DestinationValidator.requireClientId(uri.clientId());

@@ -183,7 +183,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             EponaMessage message = receiveWithin(timeoutNs);
             return message == null ? null : body(message, type);
         }
-        long startNs = System.nanoTime();
+        long startNs = monitor.nowNs();
         long remainingNs = timeoutNs;
         for (Received next = peekWithin(remainingNs); next != null; next = peekWithin(remainingNs)) {
             // Deserialization may load classes, which can be slow, so the session is not locked.
@@ -192,7 +192,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 return body;
             }
             // The message was requeued meanwhile, or the connection was stopped.
-            remainingNs = timeoutNs - (System.nanoTime() - startNs);
+            remainingNs = timeoutNs - (monitor.nowNs() - startNs);
             if (isClosing) {
                 return null;
             }

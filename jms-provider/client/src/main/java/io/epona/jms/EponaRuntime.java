@@ -3,6 +3,7 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.listener.ListenerThreadPool;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashSet;
@@ -30,17 +31,18 @@ public final class EponaRuntime implements AutoCloseable {
     static final EponaRuntime SHARED = new EponaRuntime(SharedClientResources.SHARED);
 
     private final SharedClientResources client;
-    private final ListenerThreadPool threads = new ListenerThreadPool();
+    private final ListenerThreadPool threads;
     private final Set<EponaConnection> connections = new LinkedHashSet<>();
     private boolean isClosed;
 
     /** Creates a separate runtime. */
     public EponaRuntime() {
-        this(new SharedClientResources());
+        this(new SharedClientResources(ClientPlatform.SYSTEM));
     }
 
-    private EponaRuntime(SharedClientResources client) {
+    EponaRuntime(SharedClientResources client) {
         this.client = client;
+        this.threads = new ListenerThreadPool(client.platform());
     }
 
     SharedClientResources client() {

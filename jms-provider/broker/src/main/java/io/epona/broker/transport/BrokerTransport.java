@@ -8,6 +8,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.LoopClock;
 import io.epona.protocol.transport.SocketResourceBudgets;
 import io.epona.protocol.transport.TlsAcceptor;
 import io.epona.protocol.transport.Transports;
@@ -19,7 +20,7 @@ import io.epona.shaded.io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -41,7 +42,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final Consumer<Throwable> onFailed;
-    private final Set<BufferedClientSocket> peers = new HashSet<>();
+    private final Set<BufferedClientSocket> peers = new LinkedHashSet<>();
     private final List<BufferedClientSocket> dirtyPeers = new ArrayList<>();
     private final List<BufferedClientSocket> flushedPeers = new ArrayList<>();
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
@@ -69,7 +70,12 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
      * @param onFailed receives the fatal error, on the event loop or the journal's thread
      */
     public BrokerTransport(Budgets budgets, boolean hasTls, Consumer<Throwable> onFailed) {
-        this.group = Transports.newServerLoop("epona-broker");
+        this(Transports.newServerLoop("epona-broker"), budgets, hasTls, onFailed);
+    }
+
+    /** Runs on the one event loop of a group, which may be simulated, and takes ownership of it. */
+    public BrokerTransport(EventLoopGroup group, Budgets budgets, boolean hasTls, Consumer<Throwable> onFailed) {
+        this.group = group;
         this.loop = group.next();
         this.cycles = new DutyCycleScheduler(loop, () -> guard(this::endCycle));
         this.onFailed = onFailed;
@@ -116,6 +122,11 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         }
         serverChannels.add(binding.channel());
         return ((InetSocketAddress) binding.channel().localAddress()).getPort();
+    }
+
+    /** Where sockets are accepted, once the core has started; for those that are simulated. */
+    public Transports.Endpoint endpoint() {
+        return endpoint;
     }
 
     /** Accepts connections within this JVM; false if the name is taken. */
@@ -191,7 +202,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
      * heartbeat timeout.
      */
     boolean isLongSaturated() {
-        return isSaturated && System.nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
+        return isSaturated && nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
     }
 
     void markDirty(BufferedClientSocket peer) {
@@ -202,6 +213,11 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     @Override
     public void requestCycle() {
         cycles.request();
+    }
+
+    @Override
+    public long nanoTime() {
+        return LoopClock.nanoTime(loop);
     }
 
     private void durable() {
@@ -220,7 +236,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         backpressure.endCycle();
         if (isSaturated != core.isSaturated()) {
             isSaturated = !isSaturated;
-            saturationChangedNs = System.nanoTime();
+            saturationChangedNs = nanoTime();
             peers.forEach(BufferedClientSocket::updateReading);
         }
     }

@@ -124,7 +124,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public long lastReadNs() {
-        return transport.isLongSaturated() ? System.nanoTime() : link.lastReadNs();
+        return transport.isLongSaturated() ? transport.nanoTime() : link.lastReadNs();
     }
 
     @Override

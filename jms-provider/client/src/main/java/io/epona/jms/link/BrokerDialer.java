@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.ErrorCode;
@@ -33,6 +34,7 @@ import javax.net.ssl.SSLException;
 final class BrokerDialer {
     private final EponaUri uri;
     private final EventLoop loop;
+    private final ClientPlatform platform;
     private final SharedClientSocketPool sockets;
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<ClientErrorCodeAndText> onRoundFailed;
@@ -69,6 +71,7 @@ final class BrokerDialer {
             Consumer<ClientErrorCodeAndText> onRoundFailed) {
         this.uri = uri;
         this.loop = lease.loop();
+        this.platform = lease.platform();
         this.sockets = lease.sockets();
         this.onConnected = onConnected;
         this.onRoundFailed = onRoundFailed;
@@ -166,7 +169,7 @@ final class BrokerDialer {
             Host host = targets.host();
             target = host.name() + ":" + host.port();
             // A DNS lookup can block, which would stall all connections of the process.
-            CompletableFuture.supplyAsync(() -> BrokerAddressRotation.resolve(host), BrokerDialer::resolve)
+            CompletableFuture.supplyAsync(() -> BrokerAddressRotation.resolve(host), this::resolve)
                     .thenAcceptAsync(addresses -> onResolved(current, addresses), loop);
         }
     }
@@ -209,12 +212,12 @@ final class BrokerDialer {
     private void dial(int current) {
         isOnSharedSocket = false;
         if (socketKey.tls() == null) {
-            Transports.connect(socketKey.address(), timeoutMs, endpoint(current))
+            platform.connect(socketKey.address(), timeoutMs, endpoint(current))
                     .addListener(future -> onOutcome(current, future.cause()));
         } else {
             SharedClientSocketPool.SocketKey wanted = socketKey;
             // Reading certificate files can block too.
-            CompletableFuture.supplyAsync(() -> engine(wanted), BrokerDialer::resolve)
+            CompletableFuture.supplyAsync(() -> engine(wanted), this::resolve)
                     .whenCompleteAsync((engine, failure) -> dialSecurely(current, engine, failure), loop);
         }
     }
@@ -282,13 +285,7 @@ final class BrokerDialer {
         return onConnected.apply(link);
     }
 
-    /**
-     * Runs a DNS lookup on a dedicated thread. The common pool will not do: the application may have all its threads
-     * waiting for this very connection.
-     */
-    private static void resolve(Runnable lookUp) {
-        Thread thread = new Thread(lookUp, "epona-client-resolver");
-        thread.setDaemon(true);
-        thread.start();
+    private void resolve(Runnable lookUp) {
+        platform.offload(lookUp, "epona-client-resolver");
     }
 }

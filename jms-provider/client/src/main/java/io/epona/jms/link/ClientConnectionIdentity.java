@@ -3,6 +3,7 @@ package io.epona.jms.link;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriText;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 
 /**
  * Identifies a connection to the broker across reconnects.
@@ -14,9 +15,10 @@ record ClientConnectionIdentity(UUID connectionId, String clientId, String name)
     private static final String PRODUCT = "Epona client";
 
     /** Creates the identity of a new connection. */
-    static ClientConnectionIdentity of(EponaUri uri) {
+    static ClientConnectionIdentity of(EponaUri uri, RandomGenerator random) {
         String name = uri.text(UriText.CONNECTION_NAME);
-        return new ClientConnectionIdentity(UUID.randomUUID(), "", name == null || name.isBlank() ? PRODUCT : name);
+        UUID id = new UUID(random.nextLong(), random.nextLong());
+        return new ClientConnectionIdentity(id, "", name == null || name.isBlank() ? PRODUCT : name);
     }
 
     ClientConnectionIdentity withClientId(String newClientId) {

@@ -3,21 +3,23 @@ package io.epona.jms.link;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.wire.WelcomeDecoder;
-import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +43,8 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
 
     private final EponaUri uri;
     private final Credentials credentials;
-    private final EventLoop loop;
+    private final ClientLoop loop;
+    private final ClientPlatform platform;
     private final ClientFrameWriter writer;
     private final FrameRoutingTable routes;
     private final TemporaryDestinationRegistry temporaryNames;
@@ -60,7 +63,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     /** The sessions still to check during a resume, starting with the first that had not resumed at the last check. */
     private final ArrayDeque<ClientSession> resuming = new ArrayDeque<>();
 
-    private final ReconnectBackoff initialBackoff = new ReconnectBackoff();
+    private final ReconnectBackoff initialBackoff;
     /** The deadline for retrying the initial connect. */
     private long firstDeadlineNs;
 
@@ -79,7 +82,10 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             TemporaryDestinationRegistry temporaryNames,
             Consumer<ClientErrorCodeAndText> onFailure) {
         this.uri = target.uri();
-        identity = ClientConnectionIdentity.of(uri);
+        this.platform = lease.platform();
+        RandomGenerator random = platform.newRandom();
+        identity = ClientConnectionIdentity.of(uri, random);
+        initialBackoff = new ReconnectBackoff(random);
         this.credentials = target.credentials();
         this.loop = lease.loop();
         this.writer = writer;
@@ -88,7 +94,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         this.onFailure = onFailure;
         router = new InboundFrameRouter(routes, this::checkResumed);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
-        resumption = new ReconnectScheduler(uri, loop, dialer, this::onResumeTimeout);
+        resumption = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new ClientHeartbeats(loop, writer);
     }
 
@@ -138,7 +144,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     }
 
     private void startFirstDeadline() {
-        firstDeadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+        firstDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
     }
 
     /** Starts the handshake on the first link, or on a new one if that was lost. */
@@ -166,7 +172,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         if (credentials.isAnonymous()) {
             onReachable();
         } else {
-            connected.authenticate(new ClientScramHandshake(credentials, loop, () -> {
+            connected.authenticate(new ClientScramHandshake(credentials, loop, platform, () -> {
                 if (reader == connected) {
                     onReachable();
                 }
@@ -341,7 +347,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         dropUnwelcomed();
         if (state == ClientConnectionState.LOST) {
             resumption.onRoundFailed(reason.text());
-        } else if (dialer.isWorthRetrying() && System.nanoTime() < firstDeadlineNs) {
+        } else if (dialer.isWorthRetrying() && loop.nowNs() - firstDeadlineNs < 0) {
             // A cluster may be in the middle of a leader election.
             if (state == ClientConnectionState.GREETING) {
                 moveTo(ClientConnectionState.DIALING);

@@ -3,8 +3,8 @@ package io.epona.jms.link;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
-import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -15,16 +15,17 @@ import java.util.concurrent.TimeUnit;
 final class ClientHeartbeats {
     private static final int SILENCE_LIMIT = 3;
 
-    private final EventLoop loop;
+    private final ClientLoop loop;
     private final ClientFrameWriter writer;
     private ScheduledFuture<?> ticks;
     /** Null while there is no socket. */
     private volatile FrameLink link;
     /** When a caller was first seen waiting since the last read. Guarded by this. */
-    private long waitingSinceNs = System.nanoTime();
+    private long waitingSinceNs;
 
-    ClientHeartbeats(EventLoop loop, ClientFrameWriter writer) {
+    ClientHeartbeats(ClientLoop loop, ClientFrameWriter writer) {
         this.loop = loop;
+        this.waitingSinceNs = loop.nowNs();
         this.writer = writer;
     }
 
@@ -46,7 +47,7 @@ final class ClientHeartbeats {
      */
     synchronized long unresponsiveNs() {
         FrameLink current = link;
-        long nowNs = System.nanoTime();
+        long nowNs = loop.nowNs();
         if (current == null || current.lastReadNs() - waitingSinceNs >= 0) {
             waitingSinceNs = nowNs;
         }
@@ -62,7 +63,7 @@ final class ClientHeartbeats {
     }
 
     private void tick(ClientFrameReader reader, long intervalNs) {
-        long nowNs = System.nanoTime();
+        long nowNs = loop.nowNs();
         long silentNs = nowNs - reader.link().lastReadNs();
         if (silentNs > SILENCE_LIMIT * intervalNs) {
             stop();

@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.scram.ScramClient;
@@ -12,11 +13,13 @@ import io.epona.shaded.io.netty.channel.EventLoop;
 final class ClientScramHandshake {
     private final Credentials credentials;
     private final EventLoop loop;
+    private final ClientPlatform platform;
     private final Runnable onDone;
     private final ScramClient client;
 
     /** @param onDone runs on the event loop once both sides have authenticated each other */
-    ClientScramHandshake(Credentials credentials, EventLoop loop, Runnable onDone) {
+    ClientScramHandshake(Credentials credentials, EventLoop loop, ClientPlatform platform, Runnable onDone) {
+        this.platform = platform;
         this.credentials = credentials;
         this.loop = loop;
         this.onDone = onDone;
@@ -32,9 +35,7 @@ final class ClientScramHandshake {
      * stopped by the time it finishes.
      */
     void onChallenge(ClientFrameReader reader, String challenge) {
-        Thread thread = new Thread(() -> answer(reader, challenge), "epona-client-proof");
-        thread.setDaemon(true);
-        thread.start();
+        platform.offload(() -> answer(reader, challenge), "epona-client-proof");
     }
 
     private void answer(ClientFrameReader reader, String challenge) {

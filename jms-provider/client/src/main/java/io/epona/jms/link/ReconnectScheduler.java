@@ -2,7 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
-import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.protocol.transport.ClientLoop;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -20,11 +20,11 @@ final class ReconnectScheduler {
 
     private static final long QUICK_MS = 50;
 
-    private final EventLoop loop;
+    private final ClientLoop loop;
     private final BrokerDialer dialer;
     private final Consumer<String> onGivenUp;
     private final long timeoutMs;
-    private final ReconnectBackoff backoff = new ReconnectBackoff();
+    private final ReconnectBackoff backoff;
     private long lostAtNs;
     private boolean isLost;
     private String lastReason = "";
@@ -32,7 +32,9 @@ final class ReconnectScheduler {
     private ScheduledFuture<?> deadline;
 
     /** @param onGivenUp receives the last failure reason once the deadline has passed */
-    ReconnectScheduler(EponaUri uri, EventLoop loop, BrokerDialer dialer, Consumer<String> onGivenUp) {
+    ReconnectScheduler(
+            EponaUri uri, ClientLoop loop, ReconnectBackoff backoff, BrokerDialer dialer, Consumer<String> onGivenUp) {
+        this.backoff = backoff;
         this.loop = loop;
         this.dialer = dialer;
         this.onGivenUp = onGivenUp;
@@ -44,7 +46,7 @@ final class ReconnectScheduler {
         lastReason = reason;
         if (!isLost) {
             isLost = true;
-            lostAtNs = System.nanoTime();
+            lostAtNs = loop.nowNs();
             startDeadline();
             dialer.startRound();
         } else {
@@ -109,6 +111,6 @@ final class ReconnectScheduler {
 
     /** Milliseconds since the loss. */
     long lostForMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lostAtNs);
+        return TimeUnit.NANOSECONDS.toMillis(loop.nowNs() - lostAtNs);
     }
 }

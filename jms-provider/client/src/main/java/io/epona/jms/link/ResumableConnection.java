@@ -12,17 +12,16 @@ import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.transport.ClientEventLoop;
-import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.Transports;
 import jakarta.jms.JMSException;
-import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import javax.transaction.xa.XAException;
 
 /**
@@ -35,7 +34,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private final SharedClientResources runtime;
     private final EponaUri uri;
-    private final ClientEventLoop loop;
+    private final ClientLoop loop;
     private final ClientFrameWriter writer;
     private final FrameRoutingTable routes = new FrameRoutingTable();
     private final TemporaryDestinationRegistry temporaryNames =
@@ -45,7 +44,7 @@ public final class ResumableConnection implements XaSessionTransport {
     private final ReentrantLock handshakeLock = new ReentrantLock();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicBoolean isWatched = new AtomicBoolean();
-    private final SecureRandom random = new SecureRandom();
+    private final RandomGenerator random;
     private volatile boolean isCloseRequested;
     private boolean isHandshakeDone;
 
@@ -58,6 +57,7 @@ public final class ResumableConnection implements XaSessionTransport {
         this.uri = target.uri();
         this.loop = lease.loop();
         this.onFailure = onFailure;
+        random = runtime.platform().newRandom();
         writer = new ClientFrameWriter(loop);
         lifecycle = new ClientConnectionLifecycle(
                 target, lease, writer, routes, temporaryNames, failure -> onFailure.accept(failure.toException()));
@@ -112,7 +112,7 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     private void await(Consumer<CompletableFuture<Void>> action, String what) throws JMSException {
-        CompletableFuture<Void> outcome = new CompletableFuture<>();
+        CompletableFuture<Void> outcome = runtime.platform().newFuture();
         execute(() -> action.accept(outcome));
         try {
             outcome.get();
@@ -139,7 +139,11 @@ public final class ResumableConnection implements XaSessionTransport {
         ClientSession session = new ClientSession(
                 this,
                 new ClientSessionContext(
-                        number, uri, writer, new ClientSessionLock(loop), new SessionOpeningPhase(number)),
+                        number,
+                        uri,
+                        writer,
+                        new ClientSessionLock(loop, runtime.platform()),
+                        new SessionOpeningPhase(number)),
                 newProducerId(),
                 isTransacted);
         try {
@@ -205,11 +209,12 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private void end() {
         if (isClosed.compareAndSet(false, true)) {
-            CompletableFuture<Void> said = new CompletableFuture<>();
+            CompletableFuture<Void> said = runtime.platform().newFuture();
             loop.execute(() -> lifecycle.close(() -> said.complete(null)));
             if (loop.inEventLoop()) {
                 // The event loop cannot wait for its own termination.
-                said.thenRun(() -> SharedDaemonThreadFactory.newThread(runtime.loop()::release, "epona-client-end")
+                said.thenRun(() -> runtime.platform()
+                        .newSharedThread(runtime.loop()::release, "epona-client-end")
                         .start());
             } else {
                 said.join();
@@ -225,7 +230,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     @Override
     public CloseDeadline closeDeadline() {
-        return CloseDeadline.of(uri, lifecycle::unresponsiveNs);
+        return CloseDeadline.of(loop, uri, lifecycle::unresponsiveNs);
     }
 
     /** Whether a socket to a broker is established, with all sessions resumed. */

@@ -1,7 +1,7 @@
 package io.epona.jms.link;
 
-import io.epona.protocol.transport.ClientEventLoop;
-import io.epona.protocol.transport.Transports;
+import io.epona.jms.session.ClientPlatform;
+import io.epona.protocol.transport.ClientLoop;
 
 /** The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. Thread-safe. */
 final class SharedClientEventLoop {
@@ -10,19 +10,24 @@ final class SharedClientEventLoop {
      */
     private final ClassLoaderLeakWorkaround traces = new ClassLoaderLeakWorkaround();
 
-    private ClientEventLoop loop;
+    private final ClientPlatform platform;
+    private ClientLoop loop;
     private SharedClientSocketPool sockets;
     private int userCount;
 
     /** The shared resources that a connection uses until it releases them. */
-    record Lease(ClientEventLoop loop, SharedClientSocketPool sockets) {}
+    record Lease(ClientLoop loop, SharedClientSocketPool sockets, ClientPlatform platform) {}
+
+    SharedClientEventLoop(ClientPlatform platform) {
+        this.platform = platform;
+    }
 
     synchronized Lease acquire() {
         if (userCount++ == 0) {
-            loop = Transports.newClientLoop("epona-client");
+            loop = platform.newLoop();
             sockets = new SharedClientSocketPool();
         }
-        return new Lease(loop, sockets);
+        return new Lease(loop, sockets, platform);
     }
 
     /**
@@ -35,7 +40,7 @@ final class SharedClientEventLoop {
      * </ol>
      */
     void release() {
-        ClientEventLoop unused = removeUser();
+        ClientLoop unused = removeUser();
         if (unused != null) {
             unused.end();
             traces.clear();
@@ -43,11 +48,11 @@ final class SharedClientEventLoop {
     }
 
     /** Returns the loop if this was its last user, else null. */
-    private synchronized ClientEventLoop removeUser() {
+    private synchronized ClientLoop removeUser() {
         if (--userCount > 0) {
             return null;
         }
-        ClientEventLoop unused = loop;
+        ClientLoop unused = loop;
         loop = null;
         sockets = null;
         return unused;

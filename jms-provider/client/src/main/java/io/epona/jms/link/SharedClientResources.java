@@ -1,5 +1,6 @@
 package io.epona.jms.link;
 
+import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.xa.XaParticipantRegistry;
 
 /**
@@ -8,10 +9,20 @@ import io.epona.jms.xa.XaParticipantRegistry;
  */
 public final class SharedClientResources {
     /** The default runtime of the process. */
-    public static final SharedClientResources SHARED = new SharedClientResources();
+    public static final SharedClientResources SHARED = new SharedClientResources(ClientPlatform.SYSTEM);
 
-    private final SharedClientEventLoop loop = new SharedClientEventLoop();
+    private final ClientPlatform platform;
+    private final SharedClientEventLoop loop;
     private final XaParticipantRegistry branches = new XaParticipantRegistry();
+
+    public SharedClientResources(ClientPlatform platform) {
+        this.platform = platform;
+        this.loop = new SharedClientEventLoop(platform);
+    }
+
+    public ClientPlatform platform() {
+        return platform;
+    }
 
     SharedClientEventLoop loop() {
         return loop;

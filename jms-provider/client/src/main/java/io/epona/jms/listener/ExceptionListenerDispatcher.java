@@ -1,5 +1,6 @@
 package io.epona.jms.listener;
 
+import io.epona.jms.session.ClientPlatform;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
 import java.util.ArrayDeque;
@@ -19,10 +20,15 @@ public final class ExceptionListenerDispatcher {
     /** The class loader of the application that created the connection. */
     private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
 
+    private final ClientPlatform platform;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<JMSException> pending = new ArrayDeque<>();
     private boolean isDispatching;
     private volatile ExceptionListener listener;
+
+    public ExceptionListenerDispatcher(ClientPlatform platform) {
+        this.platform = platform;
+    }
 
     public ExceptionListener listener() {
         return listener;
@@ -52,10 +58,8 @@ public final class ExceptionListenerDispatcher {
     }
 
     private boolean startThread() {
-        Thread thread = new Thread(this::dispatch, "epona-exception-listener");
-        thread.setDaemon(true);
         try {
-            thread.start();
+            platform.offload(this::dispatch, "epona-exception-listener");
             return true;
         } catch (OutOfMemoryError e) {
             // The system is out of threads. The next report tries again; this caller has other work to do.

@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.jms.session.ClientPlatform;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +23,7 @@ public final class ListenerThreadPool {
     /** Listeners have normally returned when their connection closes, unless the close stopped waiting for them. */
     private static final long END_LIMIT_MS = 2_000;
 
+    private final ClientPlatform platform;
     private final ThreadFactory factory;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
@@ -45,12 +46,13 @@ public final class ListenerThreadPool {
     private long startedCount;
 
     /** Creates a pool whose threads inherit nothing from application threads. */
-    public ListenerThreadPool() {
-        this(task -> SharedDaemonThreadFactory.newThread(task, ""));
+    public ListenerThreadPool(ClientPlatform platform) {
+        this(platform, task -> platform.newSharedThread(task, ""));
     }
 
     /** @param factory creates unstarted threads */
-    ListenerThreadPool(ThreadFactory factory) {
+    ListenerThreadPool(ClientPlatform platform, ThreadFactory factory) {
+        this.platform = platform;
         this.factory = factory;
     }
 
@@ -85,7 +87,7 @@ public final class ListenerThreadPool {
 
     /** A connection has been closed. The last one blocks until the threads are gone, for two seconds at most. */
     public void leave() {
-        SharedDaemonThreadFactory.join(retire(), END_LIMIT_MS);
+        platform.join(retire(), END_LIMIT_MS);
     }
 
     /** Retires the current generation, and returns the threads to join if this was the last connection. */
@@ -148,7 +150,7 @@ public final class ListenerThreadPool {
     }
 
     private final class Worker implements Runnable {
-        private final Condition called = lock.newCondition();
+        private final Condition called = platform.newCondition(lock);
         /** Starting a thread counts as waking it. */
         private boolean isCalled = true;
 

@@ -5,7 +5,7 @@ import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.UriOption;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ public final class ConsumerOpener {
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
     private final Consumer<ClientErrorCodeAndText> onConsumerLost;
-    private final Set<ClientConsumer> unanswered = new HashSet<>();
+    private final Set<ClientConsumer> unanswered = new LinkedHashSet<>();
     private final List<DeliveryLostInOutage> lostDeliveries = new ArrayList<>();
     private Runnable onAnswer = () -> {};
 

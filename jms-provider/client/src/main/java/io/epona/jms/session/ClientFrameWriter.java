@@ -1,13 +1,12 @@
 package io.epona.jms.session;
 
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.transport.ClientEventLoop;
+import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
-import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,7 +33,7 @@ public final class ClientFrameWriter {
     private static final int CREDIT_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + ConsumerCreditEncoder.BLOCK_LENGTH;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final EventLoop loop;
+    private final ClientLoop loop;
     private final Runnable flush = this::flush;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SendFrameEncoder sends = new SendFrameEncoder();
@@ -53,10 +52,11 @@ public final class ClientFrameWriter {
     private boolean isFlushing;
 
     private volatile boolean acceptsCompression;
-    private volatile long lastFlushNs = System.nanoTime();
+    private volatile long lastFlushNs;
 
-    public ClientFrameWriter(ClientEventLoop loop) {
+    public ClientFrameWriter(ClientLoop loop) {
         this.loop = loop;
+        lastFlushNs = loop.nowNs();
         filling = new OutgoingFrameBuffer(loop.frameMemory());
         flushing = new OutgoingFrameBuffer(loop.frameMemory());
     }
@@ -239,7 +239,7 @@ public final class ClientFrameWriter {
 
     /** Whether traffic is so low that waiting for the event loop would not batch anything. */
     private boolean isQuiet() {
-        return System.nanoTime() - lastFlushNs > QUIET_NS;
+        return loop.nowNs() - lastFlushNs > QUIET_NS;
     }
 
     /** Writes on this thread to avoid waking the event loop, unless that has frames which must go first. */
@@ -247,7 +247,7 @@ public final class ClientFrameWriter {
         if (isFlushScheduled || isFlushing || !filling.tryWriteDirectly(link)) {
             return false;
         }
-        lastFlushNs = System.nanoTime();
+        lastFlushNs = loop.nowNs();
         return true;
     }
 
@@ -267,7 +267,7 @@ public final class ClientFrameWriter {
             if (target == null) {
                 flushing.clear();
             } else {
-                lastFlushNs = System.nanoTime();
+                lastFlushNs = loop.nowNs();
                 flushing.writeTo(target);
             }
         } finally {

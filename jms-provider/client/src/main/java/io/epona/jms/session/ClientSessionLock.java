@@ -3,7 +3,7 @@ package io.epona.jms.session;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
-import io.epona.protocol.transport.ClientEventLoop;
+import io.epona.protocol.transport.ClientLoop;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -19,20 +19,28 @@ import java.util.function.Supplier;
 public final class ClientSessionLock {
     private static final long NO_LIMIT_NS = Long.MAX_VALUE;
 
-    private final ClientEventLoop loop;
+    private final ClientLoop loop;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition answered = lock.newCondition();
-    private final Condition arrived = lock.newCondition();
+    private final Condition answered;
+    private final Condition arrived;
     private Runnable onArrival = () -> {};
     private ClientErrorCodeAndText failure;
     /** The error for calls after the session was closed, which the broker may not know yet; null while it is open. */
     private ClientErrorCodeAndText closure;
 
     private boolean isReachable;
-    private long reachableSinceNs = System.nanoTime();
+    private long reachableSinceNs;
 
-    public ClientSessionLock(ClientEventLoop loop) {
+    public ClientSessionLock(ClientLoop loop, ClientPlatform platform) {
         this.loop = loop;
+        answered = platform.newCondition(lock);
+        arrived = platform.newCondition(lock);
+        reachableSinceNs = loop.nowNs();
+    }
+
+    /** The time of the clock that all waits use. Any thread. */
+    public long nowNs() {
+        return loop.nowNs();
     }
 
     /**
@@ -95,7 +103,7 @@ public final class ClientSessionLock {
 
     public void setReachable(boolean reachable) {
         isReachable = reachable;
-        reachableSinceNs = System.nanoTime();
+        reachableSinceNs = loop.nowNs();
         answered.signalAll();
         signalArrival();
     }
@@ -148,7 +156,7 @@ public final class ClientSessionLock {
     }
 
     private void await(BooleanSupplier isDone, Wait wait, boolean isInterruptible) throws JMSException {
-        long startNs = System.nanoTime();
+        long startNs = loop.nowNs();
         boolean wasInterrupted = false;
         try {
             while (!isDone.getAsBoolean()) {
@@ -221,7 +229,7 @@ public final class ClientSessionLock {
     /** As {@link #awaitArrival(BooleanSupplier, CloseDeadline, String)}, for a poll or backoff: expiry is not logged. */
     public boolean pollArrival(BooleanSupplier isDone, long timeoutMs) {
         assert isHeld();
-        return awaitArrivalWithin(isDone, CloseDeadline.ofMs(timeoutMs));
+        return awaitArrivalWithin(isDone, CloseDeadline.ofMs(loop, timeoutMs));
     }
 
     /** A single timed wait, for either a response or an arrival. */
@@ -289,7 +297,7 @@ public final class ClientSessionLock {
         }
         long remainingNs = remainingNs(startNs, wait);
         if (remainingNs <= 0) {
-            long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            long waitedMs = TimeUnit.NANOSECONDS.toMillis(loop.nowNs() - startNs);
             String problem = wait.onTimeout() == ErrorCode.SEND_TIMED_OUT
                     ? "send timed out under backpressure: "
                     : "no response in time: ";
@@ -312,7 +320,7 @@ public final class ClientSessionLock {
             return NO_LIMIT_NS;
         }
         long timeoutNs = TimeUnit.MILLISECONDS.toNanos(wait.timeoutMs());
-        long nowNs = System.nanoTime();
+        long nowNs = loop.nowNs();
         return isReachable ? timeoutNs - Math.min(nowNs - startNs, nowNs - reachableSinceNs) : timeoutNs;
     }
 }

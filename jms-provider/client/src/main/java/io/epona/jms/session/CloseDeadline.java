@@ -2,6 +2,7 @@ package io.epona.jms.session;
 
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.transport.ClientLoop;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -10,28 +11,32 @@ import java.util.function.LongSupplier;
  * while the broker is disconnected or unresponsive. It starts at construction. Immutable.
  */
 public final class CloseDeadline {
-    private final long startNs = System.nanoTime();
+    private final ClientLoop loop;
+    private final long startNs;
     private final long timeoutNs;
     private final long outageNs;
     private final LongSupplier unresponsiveNs;
 
-    private CloseDeadline(long timeoutNs, long outageNs, LongSupplier unresponsiveNs) {
+    private CloseDeadline(ClientLoop loop, long timeoutNs, long outageNs, LongSupplier unresponsiveNs) {
+        this.loop = loop;
+        this.startNs = loop.nowNs();
         this.timeoutNs = timeoutNs;
         this.outageNs = outageNs;
         this.unresponsiveNs = unresponsiveNs;
     }
 
     /** A fixed timeout, regardless of the connection's state. */
-    static CloseDeadline ofMs(long timeoutMs) {
-        return new CloseDeadline(TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE, () -> 0);
+    static CloseDeadline ofMs(ClientLoop loop, long timeoutMs) {
+        return new CloseDeadline(loop, TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE, () -> 0);
     }
 
     /**
      * @param unresponsiveNs how long the broker has been silent although a response is due; called only while one is
      */
-    public static CloseDeadline of(EponaUri uri, LongSupplier unresponsiveNs) {
+    public static CloseDeadline of(ClientLoop loop, EponaUri uri, LongSupplier unresponsiveNs) {
         int timeoutMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
         return new CloseDeadline(
+                loop,
                 timeoutMs == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeoutMs),
                 TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS)),
                 unresponsiveNs);
@@ -39,11 +44,11 @@ public final class CloseDeadline {
 
     /** Whether the whole request timeout has passed, and not only the shorter limit for an outage. */
     public boolean hasRequestTimedOut() {
-        return System.nanoTime() - startNs >= timeoutNs;
+        return loop.nowNs() - startNs >= timeoutNs;
     }
 
     public long elapsedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        return TimeUnit.NANOSECONDS.toMillis(loop.nowNs() - startNs);
     }
 
     /**
@@ -53,7 +58,7 @@ public final class CloseDeadline {
      * @param sinceNs when that last changed
      */
     long remainingNs(boolean isLinked, long sinceNs) {
-        long nowNs = System.nanoTime();
+        long nowNs = loop.nowNs();
         long remainingNs = timeoutNs - (nowNs - startNs);
         return isLinked ? remainingNs : Math.min(remainingNs, outageNs - (nowNs - sinceNs));
     }

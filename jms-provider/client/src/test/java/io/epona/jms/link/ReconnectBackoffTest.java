@@ -2,10 +2,11 @@ package io.epona.jms.link;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ReconnectBackoffTest {
-    private final ReconnectBackoff backoff = new ReconnectBackoff();
+    private final ReconnectBackoff backoff = new ReconnectBackoff(new Random(1));
 
     @Test
     void shouldDoubleUpToTheLimitWithJitter() {

@@ -3,6 +3,7 @@ package io.epona.jms.listener;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.jms.Await;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.transport.SharedDaemonThreadFactory;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ExceptionListenerDispatcherTest {
-    private final ExceptionListenerDispatcher reports = new ExceptionListenerDispatcher();
+    private final ExceptionListenerDispatcher reports = new ExceptionListenerDispatcher(ClientPlatform.SYSTEM);
 
     @Test
     void shouldReportFailuresSequentiallyInOrder() {

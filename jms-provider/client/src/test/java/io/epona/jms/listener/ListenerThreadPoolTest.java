@@ -3,6 +3,7 @@ package io.epona.jms.listener;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.jms.session.ClientPlatform;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -32,7 +33,7 @@ class ListenerThreadPoolTest {
             super.run();
         }
     };
-    private final ListenerThreadPool threads = new ListenerThreadPool(factory);
+    private final ListenerThreadPool threads = new ListenerThreadPool(ClientPlatform.SYSTEM, factory);
     private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
 
     @Test

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Between two such calls no thread runs the loop. Its own thread reclaims it as soon as another thread needs it, or
  * after a millisecond without a call.
  */
-public final class ClientEventLoop extends SingleThreadIoEventLoop {
+public final class ClientEventLoop extends SingleThreadIoEventLoop implements ClientLoop {
     private static final long MAX_GAP_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** A slower response is handled by the loop's own thread. */
     private static final long MAX_BORROW_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -77,6 +77,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
     }
 
     /** The buffer pool for frames that application threads write. */
+    @Override
     public FrameBufferPool frameMemory() {
         return frameMemory;
     }
@@ -85,6 +86,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
      * Shuts the loop down after its queued tasks; later tasks are rejected. Unless called from the loop, blocks for up
      * to two seconds until its thread has exited.
      */
+    @Override
     public void end() {
         shutdownGracefully(0, END_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         reclaim();
@@ -131,6 +133,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
      * Lets the calling thread, which awaits a response and holds no lock, borrow the loop if it is lent. Call {@link
      * #runBorrowed} next if this returns true, otherwise {@link #beginWait}.
      */
+    @Override
     public boolean tryBorrow() {
         if (!isLent || waitingCount.get() > 0 || isVirtual(Thread.currentThread())) {
             return false;
@@ -151,6 +154,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
     }
 
     /** Runs the loop until there is an event, the timeout passes, or the thread is interrupted. */
+    @Override
     public void runBorrowed(long timeoutNs) {
         long startNs = System.nanoTime();
         boolean isBare = NettyThreadLocalCleaner.areNone();
@@ -171,6 +175,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
     }
 
     /** Registers the calling thread as waiting for the loop without running it. */
+    @Override
     public void beginWait() {
         if (waitingCount.incrementAndGet() > 1 || isLent) {
             reclaim();
@@ -182,6 +187,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop {
      *
      * @param isAnswered whether the thread got a response, and may make another call
      */
+    @Override
     public void endWait(boolean isAnswered) {
         boolean isAlone = waitingCount.decrementAndGet() == 0;
         long nowNs = System.nanoTime();

@@ -26,7 +26,8 @@ public final class FrameBufferPool {
 
     private final ArrayDeque<ByteBuffer> longs = new ArrayDeque<>();
 
-    FrameBufferPool() {}
+    /** Creates an empty pool. */
+    public FrameBufferPool() {}
 
     /** An empty buffer with at least this capacity, which must not exceed {@link #MAX_LENGTH}. */
     ByteBuf take(int length) {

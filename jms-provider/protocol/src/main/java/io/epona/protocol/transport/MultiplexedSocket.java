@@ -49,7 +49,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     private MultiplexedTcpLink incoming;
 
     private int pausedCount;
-    private volatile long lastReadNs = System.nanoTime();
+    private volatile long lastReadNs;
     private boolean isShareable;
     private boolean isClosedToOthers;
     private boolean isEnding;
@@ -79,6 +79,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     @Override
     public void channelActive(ChannelHandlerContext context) throws Exception {
         channel = context.channel();
+        lastReadNs = LoopClock.nanoTime(channel.eventLoop());
         if (channel.localAddress().equals(channel.remoteAddress())) {
             // TCP self-connect: possible on one machine when nobody listens on a port in the ephemeral range.
             context.close();
@@ -336,7 +337,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         super.channelReadComplete(context);
-        lastReadNs = System.nanoTime();
+        lastReadNs = LoopClock.nanoTime(context.executor());
         if (!touched.isEmpty()) {
             writer.onRead(touched.size());
         }
@@ -440,7 +441,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     /** A peer that is under backpressure does not count as silent. */
     long lastReadNs() {
-        return partial.isWaiting() ? System.nanoTime() : lastReadNs;
+        return partial.isWaiting() ? LoopClock.nanoTime(channel.eventLoop()) : lastReadNs;
     }
 
     String remoteAddress() {

@@ -1,7 +1,8 @@
 package io.epona.protocol.transport;
 
+import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -11,9 +12,10 @@ import java.util.concurrent.TimeUnit;
  * then is it counted what the sockets still hold, so a completed write costs nothing. Event loop only.
  */
 public final class OutboundFrameMemoryBudget {
+    private final EventLoop loop;
     private final long limit;
     private final long stallTimeoutNs;
-    private final Set<Backlog> backlogs = new HashSet<>();
+    private final Set<Backlog> backlogs = new LinkedHashSet<>();
     /** While the budget stays exhausted: how far each socket with unsent frames has got, and since when. */
     private final Map<Backlog, Progress> progress = new HashMap<>();
 
@@ -33,7 +35,8 @@ public final class OutboundFrameMemoryBudget {
 
     private record Progress(long sentMark, long sinceNs) {}
 
-    OutboundFrameMemoryBudget(long limit, long stallTimeoutMs) {
+    OutboundFrameMemoryBudget(EventLoop loop, long limit, long stallTimeoutMs) {
+        this.loop = loop;
         this.limit = limit;
         this.stallTimeoutNs = TimeUnit.MILLISECONDS.toNanos(stallTimeoutMs);
     }
@@ -72,7 +75,7 @@ public final class OutboundFrameMemoryBudget {
             progress.clear();
             return;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = LoopClock.nanoTime(loop);
         for (Backlog backlog : backlogs.toArray(new Backlog[0])) {
             if (backlog.heldBytes() == 0) {
                 progress.remove(backlog);

@@ -19,7 +19,7 @@ public final class SocketResourceBudgets {
     public SocketResourceBudgets(EventLoop loop, int socketLimit, long bufferLimit, long stallTimeoutMs) {
         sockets = new FileDescriptorBudget(socketLimit);
         inbound = new InboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
-        outbound = new OutboundFrameMemoryBudget(bufferLimit, stallTimeoutMs);
+        outbound = new OutboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
     }
 
     /** Bytes of direct memory that this JVM may allocate. Any thread. */

@@ -222,6 +222,12 @@ public final class Transports {
         return endpoint.loop().newSucceededFuture(null);
     }
 
+    /** Frames a connected channel that is no TCP socket, such as a simulated one. Call before it is registered. */
+    public static void initialize(Channel channel, boolean isClient, Endpoint endpoint) {
+        channel.config().setWriteBufferWaterMark(WATER_MARK);
+        channel.pipeline().addLast(new LinkInitializer(isClient, endpoint, null));
+    }
+
     private static final class LinkInitializer extends ChannelInitializer<Channel> {
         private final boolean isClient;
         private final Endpoint endpoint;

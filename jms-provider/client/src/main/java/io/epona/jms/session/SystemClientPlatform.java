@@ -1,0 +1,59 @@
+package io.epona.jms.session;
+
+import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.random.RandomGenerator;
+
+/** The platform of every client outside a simulation. */
+final class SystemClientPlatform implements ClientPlatform {
+    @Override
+    public ClientLoop newLoop() {
+        return Transports.newClientLoop("epona-client");
+    }
+
+    @Override
+    public Future<Void> connect(InetSocketAddress address, int timeoutMs, Transports.Endpoint endpoint) {
+        return Transports.connect(address, timeoutMs, endpoint);
+    }
+
+    /** The common pool will not do: the application may have all its threads waiting for this very task. */
+    @Override
+    public void offload(Runnable task, String threadName) {
+        Thread thread = new Thread(task, threadName);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public Thread newSharedThread(Runnable task, String name) {
+        return SharedDaemonThreadFactory.newThread(task, name);
+    }
+
+    @Override
+    public void join(Collection<Thread> threads, long timeoutMs) {
+        SharedDaemonThreadFactory.join(threads, timeoutMs);
+    }
+
+    @Override
+    public Condition newCondition(ReentrantLock lock) {
+        return lock.newCondition();
+    }
+
+    @Override
+    public CompletableFuture<Void> newFuture() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public RandomGenerator newRandom() {
+        return new SecureRandom();
+    }
+}

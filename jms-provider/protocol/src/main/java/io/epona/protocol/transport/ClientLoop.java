@@ -1,0 +1,29 @@
+package io.epona.protocol.transport;
+
+import io.epona.shaded.io.netty.channel.EventLoop;
+
+/** What the client needs from its event loop. {@link ClientEventLoop} is the real one, and describes the methods. */
+public interface ClientLoop extends EventLoop {
+    /** See {@link LoopClock}. Any thread. */
+    default long nowNs() {
+        return LoopClock.nanoTime(this);
+    }
+
+    /** See {@link ClientEventLoop#frameMemory}. */
+    FrameBufferPool frameMemory();
+
+    /** See {@link ClientEventLoop#tryBorrow}. */
+    boolean tryBorrow();
+
+    /** See {@link ClientEventLoop#runBorrowed}. */
+    void runBorrowed(long timeoutNs);
+
+    /** See {@link ClientEventLoop#beginWait}. */
+    void beginWait();
+
+    /** See {@link ClientEventLoop#endWait}. */
+    void endWait(boolean isAnswered);
+
+    /** See {@link ClientEventLoop#end}. */
+    void end();
+}
