@@ -10,12 +10,16 @@
 
     <artifactId>epona-buffer</artifactId>
     <name>Epona buffer</name>
-    <description>Byte buffers under the generated codecs, which need no JVM flag.</description>
+    <description>Byte buffers under the generated codecs, which need no JVM flag, and asynchronous logging.</description>
 
     <dependencies>
         <dependency>
             <groupId>org.agrona</groupId>
             <artifactId>agrona</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
         </dependency>
         <dependency>
             <groupId>io.epona</groupId>

@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,8 +12,6 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes one checkpoint. The owner collects blocks in chunks of memory. The pipeline thread checksums each full chunk,
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * file replaces the previous checkpoint only once the log is synced up to everything that the blocks may reflect.
  */
 final class BackgroundCheckpointWriter implements CheckpointWriter {
-    private static final Logger LOGGER = LoggerFactory.getLogger(BackgroundCheckpointWriter.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(BackgroundCheckpointWriter.class);
     /** Larger blocks get their own chunk. */
     private static final int CHUNK_LENGTH = CheckpointFormat.blockLength(1024 * 1024);
 

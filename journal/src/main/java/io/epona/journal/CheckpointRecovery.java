@@ -4,10 +4,9 @@ import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.RecoveryProgressLogger;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a log from its checkpoint, if there is a usable one. A checkpoint may reflect records up to its end
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * continues with different records.
  */
 final class CheckpointRecovery {
-    private static final Logger LOGGER = LoggerFactory.getLogger(CheckpointRecovery.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(CheckpointRecovery.class);
 
     private final StorageDirectory disk;
     private final List<SegmentHeader> segments;

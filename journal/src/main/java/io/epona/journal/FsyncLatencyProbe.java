@@ -2,13 +2,12 @@ package io.epona.journal;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures fsync latency, and warns if the result or the durability level means that a power loss would lose messages.
@@ -17,7 +16,7 @@ public final class FsyncLatencyProbe {
     /** Deleted at once, or at the next start. */
     static final String FILE = "probe.tmp";
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(FsyncLatencyProbe.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(FsyncLatencyProbe.class);
     private static final int SYNC_COUNT = 9;
     private static final int WRITE_LENGTH = 4096;
     private static final long LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(50);

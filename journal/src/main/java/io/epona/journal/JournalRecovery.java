@@ -8,14 +8,13 @@ import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.segment.TruncatedJournalDataBackup;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens a log after a shutdown or a crash. If the scan rejects the log, it does so before any file is changed.
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * distinguished from older content, so all of it is zeroed.
  */
 final class JournalRecovery {
-    private static final Logger LOGGER = LoggerFactory.getLogger(JournalRecovery.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalRecovery.class);
     private static final int ZEROS_LENGTH = 128 * 1024;
     /** The maximum size of the first segment, because startup waits until it is zero-filled. */
     private static final int FIRST_LENGTH = 4 * 1024 * 1024;

@@ -5,11 +5,10 @@ import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the file that the log rolls to when its newest segment is full. Its header and its segment name are both
@@ -26,7 +25,7 @@ final class NextJournalSegmentPreparer {
     /** The temporary name of a sparse segment file, which is not zero-filled first, while it gets its header. */
     static final String SPARSE_FILE = "hole.tmp";
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(NextJournalSegmentPreparer.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(NextJournalSegmentPreparer.class);
 
     /**
      * With space for this many segments, a sparse file is safe: it covers the rest of the newest segment, this one, and

@@ -9,14 +9,13 @@ import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The background thread that maintains segment files, so that neither the writer nor the owner waits for that. It
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * {@link #onBatch}; any thread may call the others.
  */
 final class SegmentFileMaintenanceThread {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentFileMaintenanceThread.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentFileMaintenanceThread.class);
 
     /** A batch of at least this size marks the disk as busy, which defers background work. */
     private static final int BIG_BATCH_LENGTH = 128 * 1024;

@@ -44,6 +44,7 @@ public final class BackgroundFailureGuard implements BeforeAllCallback, AfterEac
     }
 
     private void check(ExtensionContext context) {
+        TestLogFailureDetector.awaitPendingLines();
         List<Failure> found = new ArrayList<>();
         FAILURES.drainTo(found);
         Optional<ExpectsBackgroundFailure> expected = AnnotationSupport.findAnnotation(

@@ -40,6 +40,17 @@ public final class TestLogFailureDetector {
         }
     }
 
+    /** Epona logs asynchronously. Reflection, because the module of its logger depends on this one. */
+    static void awaitPendingLines() {
+        try {
+            Class.forName("io.epona.logging.AsyncLogger").getMethod("flush").invoke(null);
+        } catch (ClassNotFoundException e) {
+            // The tests of this module run without Epona.
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot flush the log", e);
+        }
+    }
+
     /** Watches this JVM's log; does nothing the second time. The resource adapter logs to the JDK, all else to Logback. */
     static void install() {
         if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {

@@ -5,11 +5,10 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.replica.Place;
 import io.epona.broker.users.Users;
+import io.epona.logging.AsyncLogger;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node of a replicated cluster. The nodes replicate the journal, the leader serves clients, and a follower takes
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class BrokerNode implements AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerNode.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerNode.class);
 
     private final BrokerBuilder settings;
     private final LeaderFollowerStateMachine replica;
@@ -166,6 +165,7 @@ public final class BrokerNode implements AutoCloseable {
         replica.close();
         try {
             end.await();
+            AsyncLogger.flush();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -18,6 +18,7 @@ import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.journal.VolatileJournal;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.tls.ServerTls;
@@ -34,8 +35,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An embedded broker. Several can run in one JVM, each with its own data directory and address.
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class EponaBroker implements AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(EponaBroker.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(EponaBroker.class);
     private static final String REPAIR_ADVICE =
             "; see what is damaged with epona journal verify, and copy the rest with epona journal repair";
 
@@ -416,6 +415,7 @@ public final class EponaBroker implements AutoCloseable {
         try {
             stop(ErrorCode.BROKER_CLOSING, "the broker is being stopped");
             end.await();
+            AsyncLogger.flush();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -1,21 +1,20 @@
 package io.epona.broker;
 
 import io.epona.broker.users.Users;
+import io.epona.logging.AsyncLogger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The users and permissions of a node while it is not the leader. Polls the files like {@link UsersAndPermissionsReloader}: a change
  * applies once the files are stable, and an invalid file changes nothing. Thread-safe.
  */
 final class FollowerAccessControl implements AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(FollowerAccessControl.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(FollowerAccessControl.class);
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread polling = new Thread(task, "epona-node-access");

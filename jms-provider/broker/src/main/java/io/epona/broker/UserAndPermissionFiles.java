@@ -4,6 +4,7 @@ import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The users file and the permissions file of a broker. Any thread.
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * @param rights null if there is no permissions file
  */
 record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowed) {
-    private static final Logger LOGGER = LoggerFactory.getLogger(UserAndPermissionFiles.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(UserAndPermissionFiles.class);
 
     /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */
     List<Object> stamp() {

@@ -5,6 +5,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.users.PermissionChangeAuditor;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.Users;
+import io.epona.logging.AsyncLogger;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -13,14 +14,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reloads users and permissions, on request and when their files change. An invalid file changes nothing. Thread-safe.
  */
 final class UsersAndPermissionsReloader implements AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(UsersAndPermissionsReloader.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(UsersAndPermissionsReloader.class);
 
     /** The polling interval for the files. */
     static final long POLL_MS = 1_000;

@@ -11,6 +11,7 @@ import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -20,12 +21,10 @@ import jakarta.jms.QueueReceiver;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicSubscriber;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A JMS consumer of a queue or topic. Guarded by the session's monitor. */
 final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWithListener, MessageArrivalListener {
-    private static final Logger LOG = LoggerFactory.getLogger(EponaConsumer.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(EponaConsumer.class);
     private static final long FOR_EVER_NS = Long.MAX_VALUE;
 
     private final JmsSessionState session;

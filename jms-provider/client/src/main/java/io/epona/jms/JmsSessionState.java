@@ -15,20 +15,19 @@ import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state behind a JMS session, shared by its producers and consumers: acknowledgement mode, listener dispatch,
  * transaction and close. Any thread.
  */
 final class JmsSessionState {
-    private static final Logger LOG = LoggerFactory.getLogger(JmsSessionState.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(JmsSessionState.class);
     /**
      * The decoder is replaced after this many messages, before it is tenured: references stored in old objects cause
      * work for the garbage collector.

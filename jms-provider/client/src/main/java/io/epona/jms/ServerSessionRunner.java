@@ -6,19 +6,18 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
 import java.util.ArrayDeque;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The messages that connection consumers have loaded into a session, and the session's own listener, which {@link #run}
  * invokes on an application server's thread. Guarded by the session's monitor.
  */
 final class ServerSessionRunner {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerSessionRunner.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(ServerSessionRunner.class);
 
     private final JmsSessionState session;
     private final ClientSessionLock monitor;

@@ -1,14 +1,13 @@
 package io.epona.protocol;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.epona.logging.AsyncLogger;
 
 /**
  * Logs internal waits that reach their deadline and continue without an exception. Such a wait is otherwise visible only as
  * a delay. Not for waits whose expiry is a normal outcome, such as a poll or a backoff. Thread-safe; not public API.
  */
 public final class WaitTimeouts {
-    private static final Logger LOG = LoggerFactory.getLogger(WaitTimeouts.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(WaitTimeouts.class);
 
     private WaitTimeouts() {}
 

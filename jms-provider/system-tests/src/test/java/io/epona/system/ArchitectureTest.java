@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ArchitectureTest {
     private static final String BUFFER = "io.epona.buffer..";
+    private static final String LOGGING = "io.epona.logging..";
     private static final String JOURNAL = "io.epona.journal..";
     private static final String PROTOCOL = "io.epona.protocol..";
     private static final String CLIENT = "io.epona.jms..";
@@ -68,26 +69,27 @@ class ArchitectureTest {
     @Test
     void shouldKeepTheBufferBelowEverything() {
         check(onlyDependOn(BUFFER));
+        check(onlyDependOn(LOGGING));
     }
 
     @Test
     void shouldLetTheJournalDependOnlyOnTheBuffer() {
-        check(onlyDependOn(JOURNAL, BUFFER));
+        check(onlyDependOn(JOURNAL, BUFFER, LOGGING));
     }
 
     @Test
     void shouldLetTheProtocolDependOnlyOnTheBuffer() {
-        check(onlyDependOn(PROTOCOL, BUFFER));
+        check(onlyDependOn(PROTOCOL, BUFFER, LOGGING));
     }
 
     @Test
     void shouldHideJournalAndBrokerFromTheClient() {
-        check(onlyDependOn(CLIENT, PROTOCOL, BUFFER));
+        check(onlyDependOn(CLIENT, PROTOCOL, BUFFER, LOGGING));
     }
 
     @Test
     void shouldLetTheBrokerDependOnlyOnProtocolAndJournal() {
-        check(onlyDependOn(BROKER, PROTOCOL, JOURNAL, BUFFER));
+        check(onlyDependOn(BROKER, PROTOCOL, JOURNAL, BUFFER, LOGGING));
     }
 
     @Test
@@ -97,6 +99,19 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(NETTY, "io.aeron..", "java.net.http..", "com.sun.net.httpserver.."));
+    }
+
+    /** An appender is application code, for which no event loop and no holder of a lock may wait. */
+    @Test
+    void shouldLogOnlyAsynchronouslyInsideAnApplication() {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(CLIENT, BROKER, PROTOCOL, JOURNAL, BUFFER)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "org\\.slf4j\\.Logger(Factory)?|java\\.util\\.logging\\..*|java\\.lang\\.System\\$Logger")
+                .because("they must use AsyncLogger"));
     }
 
     @Test

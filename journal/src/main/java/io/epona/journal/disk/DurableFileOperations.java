@@ -1,5 +1,6 @@
 package io.epona.journal.disk;
 
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -9,8 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Directory operations that survive a power loss.
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Every method blocks until its change is durable.
  */
 public final class DurableFileOperations {
-    private static final Logger LOGGER = LoggerFactory.getLogger(DurableFileOperations.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DurableFileOperations.class);
 
     private final Sync sync;
 

@@ -3,11 +3,10 @@ package io.epona.journal.segment;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps {@value #COUNT} preallocated spare segments, so that a full disk can still take acknowledgements and
@@ -29,7 +28,7 @@ public final class DiskFullSegmentReserve {
 
     public static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(DiskFullSegmentReserve.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DiskFullSegmentReserve.class);
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /**
      * How long to wait before filling a new spare. After a roll, an old segment is often dropped and recycled soon;

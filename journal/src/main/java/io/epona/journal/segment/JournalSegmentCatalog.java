@@ -2,20 +2,19 @@ package io.epona.journal.segment;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.logging.AsyncLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.Arrays;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The segments of the log with their reference counts, and a bounded cache of files open for reading. Owner thread
  * only. Indexes count from the oldest segment and shift when it is dropped.
  */
 public final class JournalSegmentCatalog implements Closeable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(JournalSegmentCatalog.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalSegmentCatalog.class);
     private static final int OPEN_LIMIT = 64;
 
     private final StorageDirectory disk;

@@ -3,14 +3,13 @@ package io.epona.journal.segment;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes dropped segments, oldest first, recycling some and deleting the others. The directory is synced after each
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * as a segment. Failures are retried. Pipeline thread only, except for {@link #pin}.
  */
 public final class JournalSegmentRecycler {
-    private static final Logger LOGGER = LoggerFactory.getLogger(JournalSegmentRecycler.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalSegmentRecycler.class);
     private static final int ZEROS_LENGTH = 1024 * 1024;
     /**
      * How long to wait before requesting an fsync: a growing log is synced anyway, and an extra fsync stalls the

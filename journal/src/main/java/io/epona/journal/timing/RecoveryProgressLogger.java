@@ -1,12 +1,11 @@
 package io.epona.journal.timing;
 
+import io.epona.logging.AsyncLogger;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the progress of recovering a large log every few seconds. */
 public final class RecoveryProgressLogger {
-    private static final Logger LOGGER = LoggerFactory.getLogger(RecoveryProgressLogger.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(RecoveryProgressLogger.class);
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
     /** The clock is checked only after this many bytes. */
     private static final long STEP_LENGTH = 16L * 1024 * 1024;

@@ -3,12 +3,11 @@ package io.epona.broker.backup;
 import io.epona.broker.index.JournalReaderPins;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots that backups are reading. Each pins the log from the segment that its client has reached, so that
@@ -18,7 +17,7 @@ final class SnapshotLeases {
     static final long LEASE_MS = 60_000;
     static final int LIMIT = 16;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotLeases.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SnapshotLeases.class);
 
     private final JournalReaderPins pins;
     private final BrokerEventLoop loop;

@@ -13,6 +13,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
 import java.util.LinkedHashMap;
@@ -22,8 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the subscriptions that start in history or {@linkplain SubscriptionSeek seek} into it. Each receives its topic's retained
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * received. After a crash or failover it continues after the last one. Event loop only.
  */
 public final class SubscriptionCatchUpCoordinator {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SubscriptionCatchUpCoordinator.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SubscriptionCatchUpCoordinator.class);
 
     private final BrokerEventLoop loop;
     private final BrokerState state;

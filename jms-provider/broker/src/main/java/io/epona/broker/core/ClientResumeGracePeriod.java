@@ -8,17 +8,16 @@ import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.JournalEffectWriter;
+import io.epona.logging.AsyncLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reserves messages after a restart for the connections that may still hold them, until the resume grace period ends.
  * Event loop only.
  */
 final class ClientResumeGracePeriod {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ClientResumeGracePeriod.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ClientResumeGracePeriod.class);
 
     private final BrokerCoreSettings settings;
     private final BrokerEventLoop loop;

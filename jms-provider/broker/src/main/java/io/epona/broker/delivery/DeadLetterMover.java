@@ -14,19 +14,18 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves messages to the dead-letter or expiry queue that their policy names. The copy and the removal are one record
  * group, so a crash leaves the message in exactly one of the two queues.
  */
 public final class DeadLetterMover {
-    private static final Logger LOGGER = LoggerFactory.getLogger(DeadLetterMover.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DeadLetterMover.class);
 
     private final DestinationPolicyResolver policies;
     private final DeadLetterRoutes routes;

@@ -11,17 +11,16 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Evicts the oldest ready messages of backlogs that exceed a {@code dropOldest} or {@code deadLetter} limit. Event loop only. */
 public final class QueueOverflowEvictor {
-    private static final Logger LOGGER = LoggerFactory.getLogger(QueueOverflowEvictor.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(QueueOverflowEvictor.class);
 
     /** How many backlogs, and how many messages, one duty cycle processes. */
     private static final int BACKLOG_LIMIT = 1_000;

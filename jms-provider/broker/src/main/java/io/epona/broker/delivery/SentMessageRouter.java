@@ -20,6 +20,7 @@ import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalReferenceCounts;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DestinationKind;
@@ -29,15 +30,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Routes sent messages, stores them in the journal or memory, and adds them to their destination's queues. Event loop
  * only.
  */
 public final class SentMessageRouter {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SentMessageRouter.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SentMessageRouter.class);
     private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
 
     /** The delivery counts of an undelivered message that is in one queue. */

@@ -13,18 +13,17 @@ import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maps journal segments to message numbers. Numbers ascend through the journal, so the first record in a segment with a
  * new number bounds all earlier ones. The clock is not used, because numbers may be ahead of it. Event loop only.
  */
 public final class SegmentMessageNumberRanges {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentMessageNumberRanges.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentMessageNumberRanges.class);
     private static final long UNKNOWN = -1;
 
     private final Journal journal;

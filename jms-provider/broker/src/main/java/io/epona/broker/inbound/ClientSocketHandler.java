@@ -21,6 +21,7 @@ import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.buffer.BufferBoundsException;
 import io.epona.journal.timing.FlightRecorderDetector;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
@@ -31,14 +32,12 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ProofDecoder;
 import java.util.Set;
 import org.agrona.DirectBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles one client socket from accept to close: the handshake, heartbeats and protocol violations. Event loop only.
  */
 public final class ClientSocketHandler {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ClientSocketHandler.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ClientSocketHandler.class);
     private static final int MIN_HEARTBEAT_MS = 100;
     private static final int SILENT_HEARTBEATS = 3;
 

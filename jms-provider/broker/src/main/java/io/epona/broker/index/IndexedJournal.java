@@ -8,6 +8,7 @@ import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.logging.AsyncLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,8 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log and its segment indexes. Builds missing indexes one at a time, newest first, and deletes those of dropped
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * partial index, which is rebuilt as it grows. Event loop only.
  */
 public final class IndexedJournal implements Closeable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(IndexedJournal.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(IndexedJournal.class);
 
     /**
      * Most logs that are consumed as they grow drop their segments within this time and need no index; {@link SegmentIndexingDelay}

@@ -3,6 +3,7 @@ package io.epona.broker.index;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.WaitTimeouts;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,12 +16,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the slow operations on index files in a background thread, which exits when idle. */
 final class SegmentIndexThread implements Closeable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentIndexThread.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentIndexThread.class);
     private static final long IDLE_S = 5;
     private static final long CLOSE_TIMEOUT_S = 5;
 

@@ -4,14 +4,13 @@ import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.broker.store.VerifyingJournalCursor;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
+import io.epona.logging.AsyncLogger;
 import java.util.Map;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The ranges of the log that are known to be damaged. Each is logged and counted once per run. Event loop only. */
 final class DamagedJournalRanges {
-    private static final Logger LOGGER = LoggerFactory.getLogger(DamagedJournalRanges.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DamagedJournalRanges.class);
 
     private final Journal journal;
     private final PendingCorruptionReports reports;

@@ -17,14 +17,13 @@ import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves messages that were {@linkplain PendingCorruptionReports reported} as damaged to the quarantine queue, in a separate task.
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Event loop only.
  */
 public final class DamagedMessageQuarantine {
-    private static final Logger LOGGER = LoggerFactory.getLogger(DamagedMessageQuarantine.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DamagedMessageQuarantine.class);
 
     /** How many messages one task moves; it also stops while the journal is saturated. */
     private static final int BATCH_LIMIT = 100;

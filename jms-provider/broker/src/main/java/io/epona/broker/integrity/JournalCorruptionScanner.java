@@ -6,17 +6,16 @@ import io.epona.broker.store.VerifyingJournalCursor;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;
+import io.epona.logging.AsyncLogger;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the whole log once a day at a limited rate, and reports any damage. Works in short steps, and keeps only a
  * timer and no buffer between passes. Event loop only.
  */
 public final class JournalCorruptionScanner {
-    private static final Logger LOGGER = LoggerFactory.getLogger(JournalCorruptionScanner.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCorruptionScanner.class);
 
     /** Lets clients resume first. */
     private static final long FIRST_DELAY_MS = 5_000;

@@ -48,6 +48,7 @@ import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.JournalSegment;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Arrays;
@@ -55,12 +56,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Rebuilds the broker's state from the effects in the journal. */
 public final class BrokerRecovery implements JournalRecoveryHandler {
-    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerRecovery.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerRecovery.class);
 
     private final DestinationRegistry destinations;
     private final DuplicateSendDetector producers;

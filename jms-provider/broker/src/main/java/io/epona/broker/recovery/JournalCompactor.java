@@ -12,12 +12,11 @@ import io.epona.broker.transaction.LargeTransaction;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.timing.FlightRecorderDetector;
+import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * connections that may hold unacknowledged messages. Retained messages count like live data, and are {@linkplain HistoryArchiver archived}.
  */
 public final class JournalCompactor {
-    private static final Logger LOGGER = LoggerFactory.getLogger(JournalCompactor.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCompactor.class);
 
     /** The log may grow to this multiple of its live data, plus one segment. */
     private static final int LENGTH_FACTOR = 2;

@@ -5,11 +5,10 @@ import io.epona.broker.history.SegmentMessageNumberRanges;
 import io.epona.broker.settings.Retention;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
+import io.epona.logging.AsyncLogger;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Determines what compaction must keep for replay and history although it is not live: the part of the log that readers
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * kept in whole segments. Event loop only.
  */
 public final class JournalRetention {
-    private static final Logger LOGGER = LoggerFactory.getLogger(JournalRetention.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalRetention.class);
     private static final long UNKNOWN = -1;
 
     /** With space for fewer segments, the disk would soon be full and new messages would be rejected. */

@@ -19,18 +19,17 @@ import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.XaBranch;
 import io.epona.broker.transaction.XaBranchStore;
 import io.epona.broker.transaction.XaBranchWork;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Restores prepared XA branches, and the outcomes of completed ones, from the effects in the journal. */
 public final class XaBranchRecovery {
-    private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchRecovery.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchRecovery.class);
     private static final XaBranchWork.XaBranchSend UNKNOWN_SEND = new XaBranchWork.XaBranchSend(null, null);
 
     private final XaBranchStore store;

@@ -1,10 +1,9 @@
 package io.epona.broker.replica;
 
+import io.epona.logging.AsyncLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The wall clock of a replicated broker. Expiry, the retention of transaction outcomes and message numbers depend on
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>The consensus thread reports the leader's time and failovers; any thread reads the time.
  */
 final class ClusterClock implements EpochClock {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterClock.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ClusterClock.class);
 
     /** Time gains one second in this many on a local clock that is ahead. */
     private static final int CATCH_UP = 60;

@@ -9,6 +9,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.WaitTimeouts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drives one cluster node through its roles: it is a follower until it is elected, the leader until it is deposed, and
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The consensus layer calls on its own thread; the thread that starts a broker waits in {@link #open}.
  */
 public final class LeaderFollowerStateMachine implements Agreement.Member, AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderFollowerStateMachine.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(LeaderFollowerStateMachine.class);
 
     /** How long a stopping leader waits for its last proposals to be committed. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);

@@ -14,16 +14,15 @@ import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
+import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes runs at the end of the log: new ones from original records, and copies of existing ones. A run records the current
  * due times and omits cancelled messages, so it does not depend on the records that said so. Event loop only.
  */
 final class HistoryRunWriter {
-    private static final Logger LOGGER = LoggerFactory.getLogger(HistoryRunWriter.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(HistoryRunWriter.class);
 
     /** A record is never split, so runs are small enough to fill a segment well. */
     private static final int RUNS_PER_SEGMENT = 8;

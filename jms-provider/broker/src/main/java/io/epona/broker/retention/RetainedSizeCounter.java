@@ -8,8 +8,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.epona.logging.AsyncLogger;
 
 /**
  * Measures each destination's history by following the end of the log, mostly while that is still in memory. The same
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * loop only.
  */
 final class RetainedSizeCounter {
-    private static final Logger LOGGER = LoggerFactory.getLogger(RetainedSizeCounter.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(RetainedSizeCounter.class);
 
     /** The log is read once it has grown by this much, or by a fraction of a small segment. */
     private static final int BATCH_LENGTH = 256 * 1024;

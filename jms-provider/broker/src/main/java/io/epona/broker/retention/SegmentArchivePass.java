@@ -10,12 +10,11 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.store.HistoryRunEncoder;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves what one segment holds of the retained history, in short steps: copies its runs to the end of the log, and packs
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * each destination's last one. Event loop only.
  */
 final class SegmentArchivePass {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentArchivePass.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentArchivePass.class);
 
     /** When so many messages wait for their runs to fill, all runs are written. */
     private static final int PENDING_LIMIT = 256 * 1024;

@@ -1,10 +1,9 @@
 package io.epona.broker.runtime;
 
 import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the broker's state within a heap budget, using estimates that do not depend on the garbage collector.
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * forgotten release cannot leak budget, and removing a message costs nothing. Event loop only.
  */
 public final class HeapBudget {
-    private static final Logger LOGGER = LoggerFactory.getLogger(HeapBudget.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(HeapBudget.class);
 
     /** Rate-limits the census before a rejection: the minimum interval is one millisecond per this many objects. */
     private static final int OBJECTS_PER_MS = 500;

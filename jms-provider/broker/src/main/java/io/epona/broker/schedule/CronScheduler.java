@@ -15,14 +15,13 @@ import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the messages of cron schedules when they are due. A schedule is journaled as a producer whose sequences are its
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * timer without a schedule.
  */
 public final class CronScheduler {
-    private static final Logger LOGGER = LoggerFactory.getLogger(CronScheduler.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(CronScheduler.class);
 
     /** Due times are wall-clock times and the clock may be adjusted, so it is checked at this interval. */
     private static final long CLOCK_CHECK_MS = 1_000;

@@ -15,13 +15,12 @@ import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.WriteDurabilityScope;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * commits of the session wait in {@link BlockedSendQueue}.
  */
 public final class BrokerSendPipeline {
-    private static final Logger LOGGER = LoggerFactory.getLogger(BrokerSendPipeline.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerSendPipeline.class);
 
     private final int sessionNumber;
     private final long producerId;

@@ -13,6 +13,7 @@ import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournaledState;
 import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.users.User;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,12 +23,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
 public final class ConnectionRegistry implements JournaledState {
-    private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionRegistry.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ConnectionRegistry.class);
 
     /** The approximate size of a consumer's attachment record. */
     private static final int RECORD_LENGTH = 48;

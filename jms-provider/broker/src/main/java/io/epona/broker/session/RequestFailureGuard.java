@@ -3,9 +3,8 @@ package io.epona.broker.session;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.JournalEffectWriter;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps of a request that change nothing: all of a read-only request, and the validation phase of any other. An
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * written to the journal after all. Decode the frame first, so that a truncated one is not taken for a bug. Event loop only.
  */
 public final class RequestFailureGuard {
-    private static final Logger LOGGER = LoggerFactory.getLogger(RequestFailureGuard.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(RequestFailureGuard.class);
 
     private final JournalEffectWriter effects;
 

@@ -9,6 +9,7 @@ import io.epona.broker.transaction.XaBranchCompleter;
 import io.epona.broker.transaction.XaBranchResult;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
@@ -19,12 +20,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Executes the XA requests of clients (start, end, complete, list) and responds to them. Event loop only. */
 public final class XaRequestExecutor {
-    private static final Logger LOGGER = LoggerFactory.getLogger(XaRequestExecutor.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(XaRequestExecutor.class);
 
     /** The request id of a client that expects no response. */
     private static final long NO_REQUEST = 0;

@@ -13,6 +13,7 @@ import io.epona.broker.store.BrokerGeneratedMessageEncoder;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -23,8 +24,6 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Requests the outcome of checked transactions that stay prepared and undecided. Each check request is a message to the
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * dead-lettered one, is sent again. Branches of other transaction managers are not checked. Event loop only.
  */
 public final class TransactionStatusCheckSender {
-    private static final Logger LOGGER = LoggerFactory.getLogger(TransactionStatusCheckSender.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(TransactionStatusCheckSender.class);
 
     /** The default properties of a check queue. The checker decides when to stop retrying. */
     private static final Map<String, String> BACKOFF = Map.of(

@@ -11,14 +11,13 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import javax.transaction.xa.XAException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles XA start and end, which associate sessions with branches. Everything that a session sends and consumes
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * session, except that it is rolled back if the session is lost before the prepare.
  */
 public final class XaBranchAssociations {
-    private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchAssociations.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchAssociations.class);
 
     private final BrokerCoreSettings settings;
     private final TransactionDependencies space;

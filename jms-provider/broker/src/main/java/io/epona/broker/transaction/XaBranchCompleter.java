@@ -13,6 +13,7 @@ import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
@@ -21,15 +22,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import javax.transaction.xa.XAException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares, commits and rolls back XA branches. Outcomes are remembered, so every request can be retried if its
  * response was lost. A response is valid once the last effect is durable.
  */
 public final class XaBranchCompleter {
-    private static final Logger LOGGER = LoggerFactory.getLogger(XaBranchCompleter.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchCompleter.class);
 
     private final TransactionDependencies space;
     private final MessageRemover removal;

@@ -1,8 +1,8 @@
 package io.epona.broker.users;
 
+import io.epona.logging.AsyncLogger;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The audit log: one line per security-relevant action, written to the logger {@code epona.audit}. Lines contain no
@@ -12,7 +12,7 @@ public final class SecurityAuditLog {
     /** The name of the logger. Lines have level INFO. */
     public static final String LOGGER_NAME = "epona.audit";
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(LOGGER_NAME);
+    private static final AsyncLogger LOGGER = AsyncLogger.ofAudit(LOGGER_NAME);
     /** Matches the address of an in-process client that acts for a remote one, and captures the remote address. */
     private static final Pattern ON_BEHALF = Pattern.compile("vm://[^/]*/(.+)");
 
@@ -29,7 +29,7 @@ public final class SecurityAuditLog {
      * @param details alternating keys and values
      */
     public static void log(String event, String user, String address, Object... details) {
-        if (!LOGGER.isInfoEnabled()) {
+        if (!LOGGER.isEnabled(Level.INFO)) {
             return;
         }
         StringBuilder line = new StringBuilder(event).append(':');

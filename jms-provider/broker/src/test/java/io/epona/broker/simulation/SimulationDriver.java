@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.read.ListAppender;
+import io.epona.logging.AsyncLogger;
 import io.epona.testing.driver.ModelTestAdminDriver;
 import io.epona.testing.driver.ModelTestBrokerDriver;
 import io.epona.testing.driver.ModelTestBrokerSetup;
@@ -47,6 +48,7 @@ final class SimulationDriver implements ModelTestBrokerDriver {
 
     @Override
     public void close() {
+        AsyncLogger.flush();
         logger.detachAppender(errors);
         logger.setLevel(null);
         if (!errors.list.isEmpty()) {

@@ -6,6 +6,7 @@ import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.xa.SessionXaBranches;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -21,8 +22,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends messages atomically with the application's own transactions, such as those of a database without XA. The
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Methods block until the broker responds, through a reconnect too.
  */
 public final class CheckedTransactions implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CheckedTransactions.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(CheckedTransactions.class);
 
     private final CheckSettings settings;
     private final ResumableConnection link;

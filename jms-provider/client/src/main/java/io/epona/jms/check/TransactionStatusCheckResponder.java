@@ -1,6 +1,7 @@
 package io.epona.jms.check;
 
 import io.epona.jms.check.TransactionChecker.Outcome;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.wire.BranchVerb;
@@ -11,15 +12,13 @@ import jakarta.jms.MessageListener;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles the broker's check requests. Each request is a message: if the outcome is still unknown, it is rolled back
  * and redelivered after a delay, to any process of the group. Runs on its session's listener thread.
  */
 final class TransactionStatusCheckResponder implements MessageListener {
-    private static final Logger LOG = LoggerFactory.getLogger(TransactionStatusCheckResponder.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(TransactionStatusCheckResponder.class);
 
     private final Session session;
     private final CheckSettings settings;

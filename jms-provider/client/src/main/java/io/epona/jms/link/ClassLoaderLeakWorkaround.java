@@ -1,12 +1,11 @@
 package io.epona.jms.link;
 
+import io.epona.logging.AsyncLogger;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.runtime.ObjectMethods;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Works around a class loader leak. The JDK retains the last record class for which it generated {@code equals}, {@code
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * retain it until memory is low).
  */
 final class ClassLoaderLeakWorkaround {
-    private static final Logger LOG = LoggerFactory.getLogger(ClassLoaderLeakWorkaround.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(ClassLoaderLeakWorkaround.class);
     private static final List<String> METHODS = List.of("equals", "hashCode", "toString");
 
     /** Makes the JDK retain one of its own classes instead. */

@@ -4,6 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientPlatform;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -20,12 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
 final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnectionLifecycle.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(ClientConnectionLifecycle.class);
     /** Errors that are not retried, because the broker would close the connection again. */
     private static final Set<ErrorCode> FATAL_CODES = EnumSet.of(
             ErrorCode.MALFORMED_FRAME,

@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.transport.ClientLoop;
 
 /** The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. Thread-safe. */
@@ -43,6 +44,7 @@ final class SharedClientEventLoop {
         ClientLoop unused = removeUser();
         if (unused != null) {
             unused.end();
+            AsyncLogger.flush();
             traces.clear();
         }
     }

@@ -1,18 +1,17 @@
 package io.epona.jms.listener;
 
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Consecutive completions of one producer's sends, reported in one invocation. Taking the session lock for each would
  * contend with the sending thread.
  */
 final class CompletionRun implements ListenerInvocation {
-    private static final Logger LOG = LoggerFactory.getLogger(CompletionRun.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(CompletionRun.class);
     private static final int LIMIT = 128;
 
     private final MessageProducer producer;

@@ -1,19 +1,18 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports failures to a connection's exception listener, one at a time, on a thread that lives only while there are
  * failures to report. Any thread; never blocks.
  */
 public final class ExceptionListenerDispatcher {
-    private static final Logger LOG = LoggerFactory.getLogger(ExceptionListenerDispatcher.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(ExceptionListenerDispatcher.class);
     /** The most failures queued for a listener that does not return; further ones are only logged. */
     private static final int LIMIT = 1000;
 

@@ -1,16 +1,15 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.session.ClientSessionLock;
+import io.epona.logging.AsyncLogger;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Invokes a session's listeners one at a time, borrowing one of the {@link ListenerThreadPool} for as long as there is
  * work. Guarded by the session's monitor.
  */
 final class SerialListenerInvoker {
-    private static final Logger LOG = LoggerFactory.getLogger(SerialListenerInvoker.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(SerialListenerInvoker.class);
 
     private final ClientSessionLock monitor;
     private final ListenerThreadPool threads;

@@ -27,9 +27,8 @@ final class SystemClientPlatform implements ClientPlatform {
     /** The common pool will not do: the application may have all its threads waiting for this very task. */
     @Override
     public void offload(Runnable task, String threadName) {
-        Thread thread = new Thread(task, threadName);
-        thread.setDaemon(true);
-        thread.start();
+        // An application thread may be running the event loop, and inheriting its thread-locals would run its code.
+        newSharedThread(task, threadName).start();
     }
 
     @Override

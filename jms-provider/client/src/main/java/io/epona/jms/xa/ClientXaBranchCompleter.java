@@ -1,5 +1,6 @@
 package io.epona.jms.xa;
 
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
@@ -7,15 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares or completes an XA branch for all sessions that took part in it, since the transaction manager calls only
  * one of them. Holds one session's lock at a time. Methods block like those of {@link SessionXaBranches}.
  */
 final class ClientXaBranchCompleter {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientXaBranchCompleter.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(ClientXaBranchCompleter.class);
     /** How often the broker may find the branch incomplete, which happens while sessions are still resuming. */
     private static final int MAX_ATTEMPTS = 5;
 

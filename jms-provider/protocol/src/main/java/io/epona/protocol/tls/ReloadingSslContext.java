@@ -1,5 +1,6 @@
 package io.epona.protocol.tls;
 
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
@@ -13,8 +14,6 @@ import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An SSLContext that delegates to another one, which it rebuilds when the certificate files change. Thread-safe. */
 final class ReloadingSslContext extends SSLContext {
@@ -24,7 +23,7 @@ final class ReloadingSslContext extends SSLContext {
 
     /** The context built from the files as they were last seen. */
     static final class Current extends SSLContextSpi {
-        private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingSslContext.class);
+        private static final AsyncLogger LOGGER = AsyncLogger.of(ReloadingSslContext.class);
 
         private final ServerTls settings;
         private List<Object> seen;

@@ -1,6 +1,7 @@
 package io.epona.protocol.transport;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.EventLoop;
@@ -9,15 +10,13 @@ import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One end of a link within the JVM: written frames are passed to the other end's event loop. Frames are not validated,
  * because both ends are this library.
  */
 final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backlog {
-    private static final Logger LOGGER = LoggerFactory.getLogger(InJvmFrameLink.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(InJvmFrameLink.class);
     private static final long HIGH_WATER_MARK = 1024 * 1024;
     private static final long LOW_WATER_MARK = 512 * 1024;
 

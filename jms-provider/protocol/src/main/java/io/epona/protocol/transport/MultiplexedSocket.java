@@ -1,6 +1,7 @@
 package io.epona.protocol.transport;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.tls.CertificateSubjectNames;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Splits a socket's bytes into frames and dispatches them to its links; the last handler of the channel's pipeline. A
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * selects the link of the following frames.
  */
 final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements PartialFrame.Source {
-    private static final Logger LOGGER = LoggerFactory.getLogger(MultiplexedSocket.class);
+    private static final AsyncLogger LOGGER = AsyncLogger.of(MultiplexedSocket.class);
 
     /**
      * The number of frames previewed at once; with more, their prefetched state would evict each other from the cache.

@@ -9,6 +9,10 @@ import io.epona.shaded.io.netty.util.internal.InternalThreadLocalMap;
  * alone: its application uses Netty itself.
  */
 public final class NettyThreadLocalCleaner {
+    static {
+        AsyncNettyLogger.install();
+    }
+
     private NettyThreadLocalCleaner() {}
 
     /** Whether the calling thread has none. Call it before using Netty, and pass the result to {@link #clear}. */

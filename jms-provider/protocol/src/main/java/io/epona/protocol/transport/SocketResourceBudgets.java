@@ -5,6 +5,10 @@ import io.epona.shaded.io.netty.util.internal.PlatformDependent;
 
 /** The file descriptors and the direct memory that all accepted sockets of an event loop may use. Event loop only. */
 public final class SocketResourceBudgets {
+    static {
+        AsyncNettyLogger.install();
+    }
+
     /** While others wait for its memory, a socket that makes no progress for this long is closed. */
     public static final long STALL_TIMEOUT_MS = 5_000;
 

@@ -35,6 +35,10 @@ import javax.net.ssl.SSLEngine;
 
 /** Creates event loops, and listens and connects over TCP, TLS or within the JVM. Thread-safe. */
 public final class Transports {
+    static {
+        AsyncNettyLogger.install();
+    }
+
     private static final ConcurrentMap<String, Endpoint> VM_ENDPOINTS = new ConcurrentHashMap<>();
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final int BACKLOG = 4096;

@@ -1,5 +1,6 @@
 package io.epona.server.cli;
 
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.transport.Transports;
 import io.epona.server.LogConfigurator;
 import io.epona.server.LogConfigurator.LogLevel;
@@ -112,6 +113,8 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
 
     /** @param environment the variables for a plain {@code epona run}; other commands read those of the process */
     static void runAndExit(Map<String, String> environment, String... arguments) {
+        // No appender of this process waits for Epona, and a line that is already written survives a kill.
+        System.setProperty(AsyncLogger.SYNCHRONOUS_PROPERTY, "true");
         ArgumentEncodingCheck.findProblem(arguments, environment).ifPresent(problem -> {
             System.err.println("epona: " + problem);
             System.exit(CliExitCode.USAGE);

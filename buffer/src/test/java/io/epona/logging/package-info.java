@@ -1,0 +1,2 @@
+/** Tests of asynchronous logging. */
+package io.epona.logging;
