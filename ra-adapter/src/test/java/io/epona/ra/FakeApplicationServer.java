@@ -47,11 +47,12 @@ final class FakeApplicationServer implements BootstrapContext, AutoCloseable {
         return server;
     }
 
-    /** Uses an in-memory transaction log: these tests do not recover. */
+    /** Uses an in-memory transaction log, which recovery passes can list. */
     private static TransactionManager narayana() {
         for (String name : new String[] {null, "communicationStore", "stateStore"}) {
-            BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, name)
-                    .setObjectStoreType(VolatileStore.class.getName());
+            ObjectStoreEnvironmentBean store = BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, name);
+            store.setObjectStoreType(VolatileStore.class.getName());
+            store.setVolatileStoreSupportAllObjUids(true);
         }
         return com.arjuna.ats.jta.TransactionManager.transactionManager();
     }

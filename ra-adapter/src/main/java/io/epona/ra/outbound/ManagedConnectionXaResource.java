@@ -152,8 +152,8 @@ final class ManagedConnectionXaResource implements XAResource {
     }
 
     @Override
-    public boolean isSameRM(XAResource other) throws XAException {
-        return own.resource().isSameRM(other instanceof ManagedConnectionXaResource that ? that.own.resource() : other);
+    public boolean isSameRM(XAResource other) {
+        return ResourceManagerComparison.isSame(own.resource(), other);
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.epona.ra.recovery;
 
+import io.epona.ra.outbound.ResourceManagerComparison;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * The XA resource of a message-driven bean's session. The bean's sends should join the XA branch of the delivery: a
- * transaction with one branch needs neither two-phase commit nor an entry in the server's transaction log. Servers wrap
- * the resources of their pools, and only the wrapper can compare resource managers, so {@link #isSameRM} checks both
- * directions.
+ * The XA resource of a message-driven bean's session, or of its recovery. It recognizes the resources of a pool: the
+ * bean's sends should join the XA branch of the delivery, since a transaction with one branch needs neither two-phase
+ * commit nor an entry in the server's transaction log.
  */
 public class MdbXaResource implements XAResource {
     private final XAResource resource;
@@ -18,15 +18,14 @@ public class MdbXaResource implements XAResource {
         this.resource = resource;
     }
 
-    /** The client's XA resource. */
+    /** The same resource without the additions of a subclass. */
     public final XAResource getResource() {
-        return resource;
+        return new MdbXaResource(resource);
     }
 
     @Override
-    public boolean isSameRM(XAResource other) throws XAException {
-        XAResource own = other instanceof MdbXaResource that ? that.resource : other;
-        return resource.isSameRM(own) || own.isSameRM(resource);
+    public boolean isSameRM(XAResource other) {
+        return ResourceManagerComparison.isSame(resource, other);
     }
 
     @Override

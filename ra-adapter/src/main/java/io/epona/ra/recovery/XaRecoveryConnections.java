@@ -14,7 +14,10 @@ import javax.transaction.xa.XAResource;
  */
 public final class XaRecoveryConnections {
     private final EponaRuntime runtime;
-    private final Map<ConnectionParameters, PoolableXAContext> contexts = new HashMap<>();
+    private final Map<ConnectionParameters, RecoveryConnection> connections = new HashMap<>();
+
+    /** @param resource the same object in every pass, because servers use it as the key of their earlier scans */
+    private record RecoveryConnection(PoolableXAContext context, XAResource resource) {}
 
     public XaRecoveryConnections(EponaRuntime runtime) {
         this.runtime = runtime;
@@ -26,24 +29,26 @@ public final class XaRecoveryConnections {
      * @throws JMSRuntimeException if the broker is unreachable or rejects the user
      */
     public synchronized XAResource resource(ConnectionParameters account) {
-        PoolableXAContext context = contexts.get(account);
-        if (context == null || context.hasFailed()) {
-            close(contexts.remove(account));
-            context = account.withConnectionName("recovery").xaFactory(runtime).createXAContext();
-            contexts.put(account, context);
+        RecoveryConnection connection = connections.get(account);
+        if (connection == null || connection.context().hasFailed()) {
+            close(connections.remove(account));
+            PoolableXAContext context =
+                    account.withConnectionName("recovery").xaFactory(runtime).createXAContext();
+            connection = new RecoveryConnection(context, new MdbXaResource(context.getXAResource()));
+            connections.put(account, connection);
         }
-        return context.getXAResource();
+        return connection.resource();
     }
 
     public synchronized void close() {
-        contexts.values().forEach(XaRecoveryConnections::close);
-        contexts.clear();
+        connections.values().forEach(XaRecoveryConnections::close);
+        connections.clear();
     }
 
-    private static void close(PoolableXAContext context) {
+    private static void close(RecoveryConnection connection) {
         try {
-            if (context != null) {
-                context.close();
+            if (connection != null) {
+                connection.context().close();
             }
         } catch (JMSRuntimeException e) {
             // The connection has already failed.
