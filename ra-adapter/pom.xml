@@ -307,6 +307,7 @@
                         <epona.payara>${epona.servers}/payara6</epona.payara>
                         <epona.liberty>${epona.servers}/wlp</epona.liberty>
                         <epona.wildfly>${epona.servers}/wildfly-${wildfly.version}</epona.wildfly>
+                        <epona.server.logs>${project.build.directory}/server-logs</epona.server.logs>
                         <epona.extension>${io.epona:epona-wildfly:jar}</epona.extension>
                         <epona.archives>${project.build.directory}/${project.build.finalName}</epona.archives>
                     </systemPropertyVariables>

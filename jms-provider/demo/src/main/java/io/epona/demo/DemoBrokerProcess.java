@@ -4,9 +4,12 @@ import io.epona.protocol.WaitTimeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +29,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
     private static final int OUTPUT_LIMIT = 200;
 
     private final Process process;
+    private final Writer log;
     private final List<String> output = new ArrayList<>();
     private final CountDownLatch readyOrEnded = new CountDownLatch(1);
     private volatile Matcher ready;
@@ -46,21 +50,32 @@ public final class DemoBrokerProcess implements AutoCloseable {
         }
     }
 
-    private DemoBrokerProcess(Process process) {
+    private DemoBrokerProcess(Process process, Writer log) {
         this.process = process;
+        this.log = log;
     }
 
     /** Starts the process; {@link #awaitReady} tells whether it becomes a broker. */
     public static DemoBrokerProcess start(Launch launch) throws IOException {
+        return start(launch, "warn", Writer.nullWriter());
+    }
+
+    /** Like {@link #start(Launch)}, and appends all its output, at the level INFO, to a file. */
+    public static DemoBrokerProcess start(Launch launch, Path logFile) throws IOException {
+        return start(
+                launch, "info", Files.newBufferedWriter(logFile, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+    }
+
+    private static DemoBrokerProcess start(Launch launch, String logLevel, Writer log) throws IOException {
         List<String> command = javaCommand();
         command.addAll(launch.flags());
-        command.addAll(List.of(launch.mainClass(), "run", "--until-stdin-ends", "--log-level", "warn"));
+        command.addAll(List.of(launch.mainClass(), "run", "--until-stdin-ends", "--log-level", logLevel));
         command.addAll(List.of("--data", launch.directory().toString(), "--port", Integer.toString(launch.port())));
         command.addAll(launch.options());
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         // These variables configure a real broker, whose cluster and files the demo must not touch.
         builder.environment().keySet().removeIf(name -> name.startsWith("EPONA_"));
-        DemoBrokerProcess broker = new DemoBrokerProcess(builder.start());
+        DemoBrokerProcess broker = new DemoBrokerProcess(builder.start(), log);
         Thread reader = new Thread(broker::readOutput, "broker-output");
         reader.setDaemon(true);
         reader.start();
@@ -169,10 +184,12 @@ public final class DemoBrokerProcess implements AutoCloseable {
     }
 
     private void readOutput() {
-        try (BufferedReader reader =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+        try (log;
+                BufferedReader reader =
+                        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 accept(line);
+                log.append(line).append('\n').flush();
             }
         } catch (IOException e) {
             accept("output not readable: " + e.getMessage());

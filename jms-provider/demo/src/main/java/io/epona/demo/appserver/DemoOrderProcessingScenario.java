@@ -24,8 +24,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the sample application in an application server, with a broker and a database: a message-driven bean stores each
@@ -35,6 +38,11 @@ import javax.transaction.xa.XAResource;
  * <p>Confined to one thread, except for {@link #close}.
  */
 public final class DemoOrderProcessingScenario implements Closeable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(DemoOrderProcessingScenario.class);
+
+    /** The system property with a directory in which each scenario leaves its logs. */
+    private static final String LOGS = "epona.server.logs";
+
     private static final long ANSWER_LIMIT_MS = 60_000;
     private static final long RECOVERY_LIMIT_MS = 60_000;
     private static final long RECOVERY_POLL_MS = 1_000;
@@ -75,8 +83,10 @@ public final class DemoOrderProcessingScenario implements Closeable {
 
     /** Starts the broker, also again, on the same port. */
     public void startBroker() throws IOException, InterruptedException {
-        broker = DemoBrokerProcess.start(new DemoBrokerProcess.Launch(
-                        settings.mainClass(), directory.resolve("broker"), port, List.of()))
+        broker = DemoBrokerProcess.start(
+                        new DemoBrokerProcess.Launch(
+                                settings.mainClass(), directory.resolve("broker"), port, List.of()),
+                        directory.resolve("broker.log"))
                 .awaitReady();
     }
 
@@ -237,7 +247,7 @@ public final class DemoOrderProcessingScenario implements Closeable {
         out.printf(Locale.ROOT, "%-10s %,8d  %s%n", name, count, remark);
     }
 
-    /** Ends server and broker and removes their directory. */
+    /** Ends server and broker and removes their directory. Keeps their logs if {@value #LOGS} is set. */
     @Override
     public void close() throws IOException {
         try {
@@ -248,6 +258,27 @@ public final class DemoOrderProcessingScenario implements Closeable {
         if (broker != null) {
             broker.close();
         }
+        String logs = System.getProperty(LOGS);
+        if (logs != null) {
+            copyLogs(Path.of(logs, settings.home().getFileName() + "-" + directory.getFileName()));
+        }
         DirectoryTreeOperations.delete(directory);
+    }
+
+    /** Whether a test fails may be decided only after the scenario is closed, so this is done for all. */
+    private void copyLogs(Path target) throws IOException {
+        Path data = directory.resolve("broker");
+        try (Stream<Path> files = Files.find(
+                directory,
+                Integer.MAX_VALUE,
+                (file, attributes) ->
+                        attributes.isRegularFile() && file.toString().endsWith(".log") && !file.startsWith(data))) {
+            for (Path file : files.toList()) {
+                Path copy = target.resolve(directory.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
+        }
+        LOGGER.info("logs of server and broker are kept: directory={}", target);
     }
 }
