@@ -153,6 +153,8 @@
         <field name="session" id="2" type="uint32" />
         <field name="lastSequence" id="3" type="int64" />
         <field name="creditBytes" id="4" type="int64" />
+        <field name="unknownTo" id="6" type="int64" sinceVersion="16" />
+        <field name="retentionMs" id="7" type="int64" sinceVersion="16" />
         <group name="rejected" id="5" dimensionType="groupSizeEncoding">
             <field name="sequence" id="1" type="int64" />
             <field name="code" id="2" type="uint16" />

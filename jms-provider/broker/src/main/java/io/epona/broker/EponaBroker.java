@@ -161,7 +161,8 @@ public final class EponaBroker implements AutoCloseable {
                 settings.replica() == null
                         ? BrokerCoreSettings.MAX_HEARTBEAT_MS
                         : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
-                budgets.heap());
+                budgets.heap(),
+                BrokerCoreSettings.REJECTION_LIMIT);
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */

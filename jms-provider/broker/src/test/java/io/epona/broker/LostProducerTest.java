@@ -47,6 +47,7 @@ class LostProducerTest {
 
     private final List<Runnable> scheduled = new ArrayList<>();
     private long nowMs = 1;
+    private long clockStepMs;
     private Journal journal;
     private BrokerCore core;
 
@@ -64,6 +65,11 @@ class LostProducerTest {
             public Timer schedule(long delayMs, Runnable task) {
                 scheduled.add(task);
                 return () -> scheduled.remove(task);
+            }
+
+            @Override
+            public long nanoTime() {
+                return TimeUnit.MILLISECONDS.toNanos(nowMs);
             }
 
             @Override
@@ -87,8 +93,9 @@ class LostProducerTest {
                 onRecovered -> journal =
                         SegmentJournal.open(JournalConfig.builder(directory).build(), onRecovered, listener),
                 loop,
-                () -> nowMs);
+                () -> nowMs + clockStepMs);
         core.start();
+        core.endCycle();
     }
 
     @AfterEach
@@ -219,6 +226,19 @@ class LostProducerTest {
         pass(RETENTION_MS);
 
         assertEquals(0, new Client().lastSequence);
+    }
+
+    @Test
+    void shouldNotExpireAProducerBecauseTheWallClockSteps() throws Exception {
+        start(RETENTION_MS);
+        Client first = new Client();
+        first.send(1);
+        first.vanish();
+
+        clockStepMs = 2 * RETENTION_MS;
+        pass(1);
+
+        assertEquals(1, new Client().lastSequence);
     }
 
     @Test

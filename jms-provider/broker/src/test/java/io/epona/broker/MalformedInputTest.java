@@ -39,6 +39,7 @@ class MalformedInputTest {
     private EponaBroker broker;
     private WireClient witness;
     private long witnessSequence;
+    private long lastConnectionId = 100;
 
     @BeforeEach
     void start() throws Exception {
@@ -72,7 +73,7 @@ class MalformedInputTest {
     }
 
     private WireClient introduced() throws IOException {
-        WireClient client = new WireClient(broker.port()).hello(2, false, "");
+        WireClient client = new WireClient(broker.port()).hello(++lastConnectionId, false, "");
         client.read(WelcomeDecoder.TEMPLATE_ID);
         return client;
     }

@@ -10,6 +10,7 @@ import io.epona.protocol.wire.CommitEncoder;
 import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.HelloEncoder;
@@ -232,6 +233,12 @@ public final class WireClient implements AutoCloseable {
         return write(frame.encodedLength());
     }
 
+    WireClient disconnect(int code) throws IOException {
+        DisconnectEncoder frame = new DisconnectEncoder();
+        frame.wrapAndApplyHeader(buffer, 0, header).code(code).reason("");
+        return write(frame.encodedLength());
+    }
+
     WireClient resumeComplete() throws IOException {
         ResumeCompleteEncoder frame = new ResumeCompleteEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header);
@@ -275,6 +282,14 @@ public final class WireClient implements AutoCloseable {
 
     public static byte[] message(String queue, String body) {
         return message(DestinationKind.QUEUE, queue, body, 0);
+    }
+
+    static byte[] nonPersistentMessage(String queue, String body) {
+        byte[] bytes = message(queue, body);
+        NioBuffer content = new NioBuffer();
+        content.wrap(bytes);
+        new MessageEncoder().wrap(content, Protocol.HEADER_LENGTH).flags().persistent(false);
+        return bytes;
     }
 
     /** @param dueMs earliest delivery time, 0 for no delay */

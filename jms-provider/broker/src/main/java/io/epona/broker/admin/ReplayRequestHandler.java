@@ -129,7 +129,7 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
                         new BulkMessageOperations.BulkCursor(wanted.replay(), 0, 0),
                         true);
             } else if (wanted.replay() != 0) {
-                name.keep(clock.time());
+                name.keep();
                 advance(connection, wanted, selector);
             } else if (isKnown(name.replay())) {
                 respond(
@@ -209,9 +209,9 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
         long last = wanted.toMs() == 0 ? replay : TimeUnit.MILLISECONDS.toMicros(wanted.toMs());
         note(replay, after);
         note(endOf(replay), Math.min(replay, last));
-        producers.abandon(replay, nowMs);
-        producers.abandon(endOf(replay), nowMs);
-        name.assign(replay, nowMs);
+        producers.abandon(replay);
+        producers.abandon(endOf(replay));
+        name.assign(replay);
         connection
                 .permissions()
                 .audit(
@@ -307,8 +307,8 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
         }
-        producers.abandon(wanted.replay(), clock.time());
-        producers.abandon(endOf(wanted.replay()), clock.time());
+        producers.abandon(wanted.replay());
+        producers.abandon(endOf(wanted.replay()));
         ReplayCursor place = cursors.remove(wanted.replay());
         long after = Math.max(replayed, wanted.after());
         if (after >= last) {

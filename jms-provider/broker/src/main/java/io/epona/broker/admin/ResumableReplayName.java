@@ -37,17 +37,17 @@ final class ResumableReplayName {
     }
 
     /** Assigns the name to a replay, whose number must exceed that of all earlier ones. */
-    void assign(long replay, long nowMs) {
+    void assign(long replay) {
         if (!isEmpty) {
             state.effects().producerAdvanced(producer, replay);
             state.producers().advance(producer, replay, state.effects().lastPosition());
-            keep(nowMs);
+            keep();
         }
     }
 
     /** Restarts the name's retention period. */
-    void keep(long nowMs) {
-        state.producers().abandon(producer, nowMs);
+    void keep() {
+        state.producers().abandon(producer);
     }
 
     /** @param replay the replay that the name must refer to; 0 for any */

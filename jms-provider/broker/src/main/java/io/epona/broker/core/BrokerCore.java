@@ -170,7 +170,7 @@ public final class BrokerCore {
                 new DamagedMessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerConsistencyCheck(state, journal, recovery.unknownQueues());
         JournalMaintenance maintenance = maintenance(policies, recorded);
-        this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance, clock);
+        this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance);
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 

@@ -8,7 +8,6 @@ import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.flow.DeliveryPriority;
 import io.epona.broker.flow.TopicBackpressure;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.GroupCommitDelay;
 import io.epona.broker.runtime.ProducerThrottle;
@@ -17,7 +16,6 @@ import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
-import org.agrona.concurrent.EpochClock;
 
 /**
  * The work that ends each iteration of the event loop, in its required order: flush effects to the journal, confirm what
@@ -35,9 +33,7 @@ final class DutyCycle {
     /** The maximum number of producers expired in one duty cycle. */
     private static final int FORGET_LIMIT = 1_000;
 
-    private final BrokerCoreSettings settings;
     private final BrokerEventLoop loop;
-    private final EpochClock clock;
     private final Journal journal;
     private final JournalEffectWriter effects;
     private final SentMessageRouter publisher;
@@ -61,11 +57,8 @@ final class DutyCycle {
             BacklogIndexUpdater backlogIndexer,
             MessageDeadlineTimer dueMessages,
             QueueOverflowEvictor overflow,
-            JournalMaintenance maintenance,
-            EpochClock clock) {
-        this.settings = service.settings();
+            JournalMaintenance maintenance) {
         this.loop = service.loop();
-        this.clock = clock;
         this.journal = journal;
         this.effects = service.state().effects();
         this.publisher = service.state().publisher();
@@ -161,8 +154,7 @@ final class DutyCycle {
 
     /** Expires the sequences of producers whose clients were lost too long ago to resume. */
     private void forgetProducers() {
-        long untilMs = clock.time() - settings.transactions().producerRetentionMs();
-        if (!producers.forgetAbandoned(untilMs, effects, FORGET_LIMIT)) {
+        if (!producers.forgetAbandoned(loop.nanoTime(), effects, FORGET_LIMIT)) {
             loop.requestCycle();
         }
     }

@@ -399,7 +399,7 @@ public final class ClientRequestDecoder {
         long request = frame.request();
         try {
             consumerRequests.unsubscribe(connection, frame.subscription());
-            responses.whenDurable(() -> responses.done(connection, request));
+            responses.doneWhenDurable(connection, request);
         } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);
         }

@@ -22,6 +22,7 @@ import io.epona.broker.users.User;
 import io.epona.buffer.BufferBoundsException;
 import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
@@ -116,7 +117,7 @@ public final class ClientSocketHandler {
      * broker; see {@link RequestFailureGuard}.
      */
     public void onFrame(DirectBuffer buffer, int offset, int length) {
-        if (state == State.CLOSED || state == State.REJECTED) {
+        if (state == State.CLOSED || state == State.REJECTED || isSuperseded()) {
             return;
         }
         try {
@@ -139,6 +140,11 @@ public final class ClientSocketHandler {
         }
     }
 
+    /** Whether the connection has been closed or has moved to another socket, so that frames from this one are stale. */
+    private boolean isSuperseded() {
+        return state == State.OPEN && connection.peer() != peer;
+    }
+
     /** Stops the broker if a group of records is half written, because the next record would appear to complete it. */
     private void checkGroups(RuntimeException cause) {
         if (effects.isGroupOpen()) {
@@ -158,14 +164,15 @@ public final class ClientSocketHandler {
 
     private void disconnect(DisconnectDecoder frame) {
         if (frame.code() == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
-            // The client resumes and gets the message again, so the connection is only detached.
             deliveries.statistics().onDamagedInTransit();
-            throw new ProtocolViolationException(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
+            fail(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
+            return;
         }
-        transitionTo(State.CLOSED);
-        timer.cancel();
-        frames.disconnect(peer, null, "");
-        acceptor.connections().closeAndRemove(connection, true);
+        ConnectionEnding ending = ConnectionEnding.ofNumber(frame.code());
+        if (ending == ConnectionEnding.CLOSED) {
+            frames.disconnect(peer, null, "");
+        }
+        end(ending);
         peer.close();
     }
 
@@ -293,13 +300,17 @@ public final class ClientSocketHandler {
     /** Detaches the connection when the socket has closed. */
     public void onClosed() {
         if (state != State.CLOSED) {
-            boolean wasOpen = state == State.OPEN;
-            transitionTo(State.CLOSED);
-            timer.cancel();
-            acceptor.onHandshakeEnded(this);
-            if (wasOpen) {
-                acceptor.connections().detach(connection, peer);
-            }
+            end(ConnectionEnding.RESUMABLE);
+        }
+    }
+
+    private void end(ConnectionEnding ending) {
+        boolean wasOpen = state == State.OPEN;
+        transitionTo(State.CLOSED);
+        timer.cancel();
+        acceptor.onHandshakeEnded(this);
+        if (wasOpen) {
+            acceptor.connections().onSocketEnded(connection, peer, ending);
         }
     }
 }

@@ -422,7 +422,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
             }
         }
         destinations.durableQueues().forEach(queue -> queue.recovery().finishRecovery(nowMs));
-        producers.abandonAll(nowMs);
+        producers.abandonAll();
         branches.finish(destinations::queueByNumber, nowMs);
         pending.finish(checkpointPosition);
         publisher.resumeAfter(history.lastRecovered());

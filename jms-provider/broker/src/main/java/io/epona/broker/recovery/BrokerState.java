@@ -60,7 +60,7 @@ public record BrokerState(
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
                 new MessageStorage(effects, references, memory, new PendingCorruptionReports()),
-                new DuplicateSendDetector(),
+                new DuplicateSendDetector(settings.transactions().producerRetentionMs(), settings.rejectionLimit()),
                 destinations,
                 publisher,
                 large,

@@ -5,7 +5,7 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
 import io.epona.protocol.Durability;
-import io.epona.protocol.UriOption;
+import io.epona.protocol.Protocol;
 
 /**
  * The settings of the broker core.
@@ -19,6 +19,7 @@ import io.epona.protocol.UriOption;
  * @param transactions the timeout and retention of XA branches
  * @param maxHeartbeatMs the upper bound of the heartbeat interval
  * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
+ * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every run
  */
 public record BrokerCoreSettings(
         Limits limits,
@@ -29,7 +30,8 @@ public record BrokerCoreSettings(
         Users users,
         XaSettings transactions,
         int maxHeartbeatMs,
-        long heapBudget) {
+        long heapBudget,
+        int rejectionLimit) {
 
     /** The maximum heartbeat interval, whatever a client requests. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
@@ -46,6 +48,8 @@ public record BrokerCoreSettings(
     /** The maximum number of sessions, and of consumers, per connection. */
     public static final int MAX_PER_CONNECTION = 10_000;
 
+    /** A client normally receives a rejection at once; a resume repeats only those that may have been lost in transit. */
+    public static final int REJECTION_LIMIT = 32_768;
     /** The default of {@code resumeGraceMs}. */
     public static final int DEFAULT_GRACE_MS = 5_000;
 
@@ -67,13 +71,38 @@ public record BrokerCoreSettings(
                 users,
                 transactions,
                 MAX_HEARTBEAT_MS,
-                Budgets.UNLIMITED.heap());
+                Budgets.UNLIMITED.heap(),
+                REJECTION_LIMIT);
     }
 
     /** Returns a copy with another heap budget. */
     public BrokerCoreSettings withHeapBudget(long bytes) {
         return new BrokerCoreSettings(
-                limits, resumeGraceMs, isDurable, durability, destinations, users, transactions, maxHeartbeatMs, bytes);
+                limits,
+                resumeGraceMs,
+                isDurable,
+                durability,
+                destinations,
+                users,
+                transactions,
+                maxHeartbeatMs,
+                bytes,
+                rejectionLimit);
+    }
+
+    /** Returns a copy that remembers another number of rejections. */
+    public BrokerCoreSettings withRejectionLimit(int limit) {
+        return new BrokerCoreSettings(
+                limits,
+                resumeGraceMs,
+                isDurable,
+                durability,
+                destinations,
+                users,
+                transactions,
+                maxHeartbeatMs,
+                heapBudget,
+                limit);
     }
 
     /**
@@ -86,16 +115,13 @@ public record BrokerCoreSettings(
         /** A timeout of five minutes and a retention of one hour. */
         public static final XaSettings DEFAULT = new XaSettings(5 * 60_000, 60 * 60_000);
 
-        /** The clients' default resume timeout, with a margin. */
-        private static final long MIN_PRODUCER_RETENTION_MS = 2L * UriOption.RESUME_TIMEOUT_MS.defaultValue();
-
         /**
          * Returns how long the producer sequences of a lost client are retained. They include the outcomes of local
          * commits, so this is the outcome retention, but at least the time that the client may take to resume and
          * resend its unconfirmed messages.
          */
         public long producerRetentionMs() {
-            return Math.max(MIN_PRODUCER_RETENTION_MS, outcomeRetentionMs);
+            return Math.max(Protocol.MIN_PRODUCER_RETENTION_MS, outcomeRetentionMs);
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 public final class ResponsesAwaitingDurability {
     /** The per-session receiver of confirmations, which batches those that become due together. */
     public interface Listener {
-        /** Whether the current send is the session's only unconfirmed one. */
+        /** Whether no other response of the session, such as a rejection, waits ahead of the current send's. */
         boolean isNextToConfirm();
 
         /** Whether no confirmation has been noted since the last flush. */

@@ -41,7 +41,6 @@ public final class BrokerConnection {
 
     private final int number;
     private final long sinceMs;
-    private int generation;
     private int protocolVersion;
     private ClientAddressLabel endpoint = ClientAddressLabel.NONE;
 
@@ -195,13 +194,12 @@ public final class BrokerConnection {
      * generation.
      */
     public int generation() {
-        return generation;
+        return socket.generation();
     }
 
     void attach(ClientSocket newPeer, String newName) {
         socket.attach(newPeer);
         endpoint = ClientAddressLabel.of(newPeer, newName);
-        generation++;
     }
 
     void detach() {
@@ -240,11 +238,11 @@ public final class BrokerConnection {
             session = new BrokerSession(service, this, number, producerId);
             sessions.put(number, session);
             totals.addSessions(1);
-        } else if (session.producerId() != producerId || session.generation() == generation) {
+        } else if (session.producerId() != producerId || session.generation() == generation()) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
         }
-        session.open(request, generation, sendTimeoutMs);
+        session.open(request, generation(), sendTimeoutMs);
     }
 
     public void closeSession(long request, int number) {
@@ -271,7 +269,7 @@ public final class BrokerConnection {
     public void finishResume() {
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            if (session.generation() != generation) {
+            if (session.generation() != generation()) {
                 releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
             }
         }

@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.store.ProducerOutcomes;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
@@ -133,13 +134,8 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + response.encodedLength());
     }
 
-    void sessionOpened(
-            ClientSocket peer,
-            long request,
-            long session,
-            long lastSequence,
-            long creditBytes,
-            Map<Long, ErrorCode> rejected) {
+    void sessionOpened(ClientSocket peer, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
+        Map<Long, ErrorCode> rejected = outcomes.rejections();
         int groupLength = SessionOpenedEncoder.RejectedEncoder.HEADER_SIZE
                 + rejected.size() * SessionOpenedEncoder.RejectedEncoder.sbeBlockLength();
         MutableDirectBuffer buffer = peer.begin(HEADER + SessionOpenedEncoder.BLOCK_LENGTH + groupLength);
@@ -147,8 +143,10 @@ public final class BrokerFrameEncoder {
                 .wrapAndApplyHeader(buffer, peer.offset(), header)
                 .request(request)
                 .session(session)
-                .lastSequence(lastSequence)
+                .lastSequence(outcomes.lastSequence())
                 .creditBytes(creditBytes)
+                .unknownTo(outcomes.unknownTo())
+                .retentionMs(outcomes.retentionMs())
                 .rejectedCount(rejected.size());
         rejected.forEach((sequence, code) -> group.next().sequence(sequence).code(code.number()));
         peer.end(HEADER + sessionOpened.encodedLength());

@@ -9,9 +9,7 @@ import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.XaParticipantSession;
-import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +25,6 @@ public final class BrokerSession implements XaParticipantSession {
     private final JournalEffectWriter effects;
     private final DuplicateSendDetector producers;
     private final XaBranchAssociations branches;
-    private final BrokerFrameEncoder frames;
     private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
@@ -40,8 +37,6 @@ public final class BrokerSession implements XaParticipantSession {
     private XaBranchAssociations.XaAssociation association;
 
     private int generation;
-    /** The generation in which the open was last confirmed to the client. */
-    private int confirmedGeneration = -1;
 
     BrokerSession(BrokerSessionDependencies service, BrokerConnection connection, int number, long producerId) {
         this.sender = connection.sender();
@@ -50,7 +45,6 @@ public final class BrokerSession implements XaParticipantSession {
         this.effects = service.state().effects();
         this.producers = service.state().producers();
         this.branches = service.branches();
-        this.frames = service.frames();
         this.transaction = new TransactionSendBuffer(service.space());
         this.credit = new ProducerCredit(service, number, connection::write);
         this.blocked = new BlockedSendQueue(service.loop());
@@ -126,22 +120,15 @@ public final class BrokerSession implements XaParticipantSession {
         producers.adopt(producerId);
         blocked.begin(sendTimeoutMs);
         sendPipeline.requireConfirmationsNearLimit();
-        long granted = credit.begin();
-        long lastSequence = producers.lastSequence(producerId);
-        Map<Long, ErrorCode> rejected = Map.copyOf(producers.rejections(producerId));
-        // The response promises that the last sequence is durable, so it must wait for that.
-        afterDurable(peer -> {
-            frames.sessionOpened(peer, request, number, lastSequence, granted, rejected);
-            confirmedGeneration = newGeneration;
-        });
+        confirmer.confirmOpen(request, credit.begin());
     }
 
     /** Whether the open has been confirmed to the client on its current socket. */
     boolean isOpenConfirmed() {
-        return confirmedGeneration == generation;
+        return confirmer.isOpenConfirmed();
     }
 
-    /** Responds to the client once everything appended so far is durable. */
+    /** See {@link SessionConfirmationSender#afterDurable}. */
     void afterDurable(Consumer<ClientSocket> response) {
         confirmer.afterDurable(response);
     }
@@ -168,7 +155,7 @@ public final class BrokerSession implements XaParticipantSession {
 
     /** Releases the session's resources. The client can still resume it while its producer is retained. */
     void release() {
-        producers.abandon(producerId, branches.store().nowMs());
+        producers.abandon(producerId);
         transaction.clear();
         branches.onEnded(this);
         credit.release();

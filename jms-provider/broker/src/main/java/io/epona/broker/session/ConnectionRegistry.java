@@ -14,6 +14,7 @@ import io.epona.broker.store.JournaledState;
 import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.users.User;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,6 +94,10 @@ public final class ConnectionRegistry implements JournaledState {
                     "too many sockets for the open file limit or the heap: budget="
                             + socketUsage().socketBudget());
         }
+        if (known != null && !isResuming && !known.sessions().isEmpty()) {
+            // 1. The client's first Hello is delayed. 2. It connects again, and works. 3. The first Hello arrives.
+            throw new RequestRejectedException(ErrorCode.TAKEN_OVER, "the same client has connected again");
+        }
         if (known != null && (!isResuming || !known.clientId().equals(clientId))) {
             closeAndRemove(known, false);
             known = null;
@@ -149,14 +154,16 @@ public final class ConnectionRegistry implements JournaledState {
         }
     }
 
-    /**
-     * Handles a socket that closed without a disconnect. The connection keeps its messages for the resume grace period.
-     */
-    public void detach(BrokerConnection connection, ClientSocket peer) {
+    /** Closes a connection whose socket has ended or, if the client may resume, detaches it for the grace period. */
+    public void onSocketEnded(BrokerConnection connection, ClientSocket peer, ConnectionEnding ending) {
         if (connection.peer() != peer) {
             return;
         }
         connection.detach();
+        if (ending != ConnectionEnding.RESUMABLE) {
+            closeAndRemove(connection, ending == ConnectionEnding.CLOSED);
+            return;
+        }
         int graceMs = settings.resumeGraceMs();
         LOGGER.info("connection lost: client={} peer={} graceMs={}", connection.name(), peer.remoteAddress(), graceMs);
         graceTimers.put(connection, loop.schedule(graceMs, () -> abandon(connection)));
@@ -170,7 +177,7 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /** Closes a connection and requeues its unacknowledged messages. */
-    public void closeAndRemove(BrokerConnection connection, boolean isOrderly) {
+    private void closeAndRemove(BrokerConnection connection, boolean isOrderly) {
         dropPreviousSocket(connection);
         connection.close(isOrderly);
         temporaryRequests.deleteAllOf(connection);

@@ -6,9 +6,16 @@ import java.util.function.Consumer;
 /** The socket that currently carries a connection. It is replaced by each resume. Event loop only. */
 final class CurrentConnectionSocket {
     private ClientSocket peer;
+    private int generation;
 
     void attach(ClientSocket newPeer) {
         peer = newPeer;
+        generation++;
+    }
+
+    /** Returns how many sockets the connection has had. */
+    int generation() {
+        return generation;
     }
 
     void detach() {

@@ -5,6 +5,7 @@ import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.ProducerOutcomes;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 
@@ -12,6 +13,10 @@ import java.util.function.Consumer;
  * Reports the outcome of one session's sends, commits and acknowledgements to its client, and records it against the
  * producer's sequence so that a resend gets the same outcome. Confirmations are cumulative: one frame covers all that
  * became durable together. Event loop only.
+ *
+ * <p>A confirmation therefore claims success for every earlier sequence whose rejection the client has not received.
+ * Two rules make that true: it never overtakes an earlier response of the session, and on each socket it follows the
+ * {@code SessionOpened} that lists the rejections which the previous socket may have lost.
  */
 final class SessionConfirmationSender implements ResponsesAwaitingDurability.Listener {
     private final CurrentConnectionSocket socket;
@@ -25,7 +30,11 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     private final BrokerFrameEncoder frames;
 
     private long confirmedSequence;
-    private int unconfirmedCount;
+    /** The confirmations of sends, and the other responses, that wait for durability. */
+    private int pendingCount;
+    /** The generation of the last socket on which the session's open was confirmed. */
+    private int openGeneration = -1;
+
     private long acknowledgedSequence;
     private boolean isConfirmDue;
     private boolean isAcknowledgeDue;
@@ -46,6 +55,20 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         this.producers = service.state().producers();
         this.confirmations = service.confirmations();
         this.frames = service.frames();
+    }
+
+    /** Reports the outcomes of all sequences so far, once they are durable. */
+    void confirmOpen(long request, long creditBytes) {
+        ProducerOutcomes outcomes = producers.outcomes(producerId);
+        afterDurable(peer -> {
+            frames.sessionOpened(peer, request, number, creditBytes, outcomes);
+            openGeneration = socket.generation();
+        });
+    }
+
+    /** Whether the open has been confirmed to the client on its current socket. */
+    boolean isOpenConfirmed() {
+        return openGeneration == socket.generation();
     }
 
     /** Whether the sequence already has an outcome, which means that the client has resent it. */
@@ -72,13 +95,13 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     /** Like {@link #confirm(long, long, int)}, for this many sends up to the sequence. */
     void confirm(long position, long sequence, int creditBytes, int count) {
-        unconfirmedCount++;
+        pendingCount++;
         confirmations.addSends(position, this, sequence, creditBytes, count, socket.lastReadNs());
     }
 
     @Override
     public boolean isNextToConfirm() {
-        return unconfirmedCount == 1;
+        return pendingCount == 1;
     }
 
     /**
@@ -108,8 +131,10 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         if (rejection == null) {
             confirm(effects.confirmablePosition(), sequence, creditBytes);
         } else {
-            afterDurable(
-                    peer -> frames.sendRejected(peer, number, sequence, rejection, "duplicate of a rejected request"));
+            String text = rejection == ErrorCode.OUTCOME_UNKNOWN
+                    ? "duplicate of a request whose outcome is forgotten"
+                    : "duplicate of a rejected request";
+            afterDurable(peer -> frames.sendRejected(peer, number, sequence, rejection, text));
             credit.replenish(creditBytes);
         }
     }
@@ -122,8 +147,19 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         afterDurable(peer -> frames.sendRejected(peer, number, sequence, code, text));
     }
 
-    void afterDurable(Consumer<ClientSocket> answer) {
-        confirmations.addTask(effects.lastPosition(), () -> socket.write(answer));
+    /**
+     * Responds once everything appended so far is durable. A client that has resumed meanwhile gets no response: it
+     * learns the outcome from the open, or resends the request.
+     */
+    void afterDurable(Consumer<ClientSocket> response) {
+        int generation = socket.generation();
+        pendingCount++;
+        confirmations.addTask(effects.lastPosition(), () -> {
+            pendingCount--;
+            if (socket.generation() == generation) {
+                socket.write(response);
+            }
+        });
     }
 
     @Override
@@ -133,10 +169,13 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     @Override
     public void noteConfirmed(long sequence, int creditBytes) {
-        unconfirmedCount--;
-        confirmedSequence = sequence;
-        isConfirmDue = true;
-        credit.replenish(creditBytes);
+        pendingCount--;
+        // Otherwise the send came on an earlier socket: the open reports its outcome, and grants new credit.
+        if (isOpenConfirmed()) {
+            confirmedSequence = sequence;
+            isConfirmDue = true;
+            credit.replenish(creditBytes);
+        }
     }
 
     @Override
@@ -148,7 +187,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     @Override
     public void flush() {
         ClientSocket peer = socket.peer();
-        if (peer != null) {
+        if (peer != null && isOpenConfirmed()) {
             if (isConfirmDue) {
                 frames.sendConfirmed(peer, number, confirmedSequence);
             }

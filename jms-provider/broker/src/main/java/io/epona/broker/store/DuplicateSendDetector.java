@@ -5,13 +5,19 @@ import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Tracks each producer's last appended sequence number and its rejected sequences, in order to detect duplicate sends.
  * Rebuilt from the journal. Event loop only.
+ *
+ * <p>It forgets old rejections, and producers that have had no session for the retention time. {@link ProducerOutcomes}
+ * says so, since a client would otherwise take the first for successes and resend the messages of the second.
  */
 public final class DuplicateSendDetector implements JournaledState {
     private static final long NOWHERE = Long.MAX_VALUE;
@@ -24,10 +30,23 @@ public final class DuplicateSendDetector implements JournaledState {
 
     private final Long2ObjectHashMap<ProducerState> byId = new Long2ObjectHashMap<>();
     /** The producers without a session, and since when, oldest first. */
-    private final Map<Long, Long> abandoned = new LinkedHashMap<>();
+    private final Map<Long, Long> abandonedNs = new LinkedHashMap<>();
+    /** The producers that lost their session in this duty cycle. Their retention starts at its end. */
+    private final Set<Long> newlyAbandoned = new LinkedHashSet<>();
 
+    private final long retentionMs;
+    private final int rejectionLimit;
     /** The number of rejection ranges over all producers. */
     private long rangeCount;
+
+    /**
+     * @param retentionMs how long a producer without a session is remembered
+     * @param rejectionLimit how many rejections are remembered per producer
+     */
+    public DuplicateSendDetector(long retentionMs, int rejectionLimit) {
+        this.retentionMs = retentionMs;
+        this.rejectionLimit = rejectionLimit;
+    }
 
     private static final class ProducerState {
         private long lastSequence;
@@ -94,7 +113,7 @@ public final class DuplicateSendDetector implements JournaledState {
 
     private void addRejection(ProducerState progress, long sequence, ErrorCode code) {
         if (progress.rejections == null) {
-            progress.rejections = new RejectedSendSequences();
+            progress.rejections = new RejectedSendSequences(rejectionLimit);
         }
         rangeCount -= progress.rejections.rangeCount();
         progress.rejections.add(sequence, code);
@@ -114,7 +133,7 @@ public final class DuplicateSendDetector implements JournaledState {
         return progress;
     }
 
-    /** Why a producer's sequence was rejected, null if it was not. */
+    /** Why a processed sequence was rejected: null if it was not, {@code OUTCOME_UNKNOWN} if that is forgotten. */
     public ErrorCode rejection(long producerId, long sequence) {
         ProducerState progress = byId.get(producerId);
         return progress == null || progress.rejections == null ? null : progress.rejections.get(sequence);
@@ -143,43 +162,54 @@ public final class DuplicateSendDetector implements JournaledState {
         return progress == null || progress.rejections == null ? Map.of() : progress.rejections.all();
     }
 
+    /** A snapshot of what is known about a producer's sequences. */
+    public ProducerOutcomes outcomes(long producerId) {
+        ProducerState progress = byId.get(producerId);
+        long unknownTo = progress == null || progress.rejections == null ? 0 : progress.rejections.unknownTo();
+        return new ProducerOutcomes(lastSequence(producerId), rejections(producerId), unknownTo, retentionMs);
+    }
+
     /** Forgets a producer, and returns whether it had a sequence. */
     public boolean forget(long producerId) {
-        abandoned.remove(producerId);
+        adopt(producerId);
         ProducerState progress = remove(producerId);
         return progress != null && progress.lastSequence != 0;
     }
 
     /** Notes that a producer's session has ended; its client may still resume it. */
-    public void abandon(long producerId, long nowMs) {
+    public void abandon(long producerId) {
         if (byId.containsKey(producerId)) {
-            abandoned.remove(producerId);
-            abandoned.put(producerId, nowMs);
+            abandonedNs.remove(producerId);
+            newlyAbandoned.add(producerId);
         }
     }
 
     /** Marks all producers as abandoned, as at startup. */
-    public void abandonAll(long nowMs) {
-        byId.forEachLong((producerId, progress) -> abandoned.put(producerId, nowMs));
+    public void abandonAll() {
+        newlyAbandoned.addAll(byId.keySet());
     }
 
     /** Notes that a producer has a session. */
     public void adopt(long producerId) {
-        abandoned.remove(producerId);
+        abandonedNs.remove(producerId);
+        newlyAbandoned.remove(producerId);
     }
 
     /**
-     * Forgets the producers that were abandoned at or before a time.
+     * Forgets the producers that have been abandoned for the retention time. Call it at the end of each duty cycle.
      *
-     * @param effects writes to the journal
+     * @param nowNs a monotonic time: clients rely on the retention, so a step of the wall clock must not shorten it
      * @param limit the maximum number of producers in this call
      * @return whether none are left to forget
      */
-    public boolean forgetAbandoned(long untilMs, JournalEffectWriter effects, int limit) {
+    public boolean forgetAbandoned(long nowNs, JournalEffectWriter effects, int limit) {
+        for (Iterator<Long> each = newlyAbandoned.iterator(); each.hasNext(); each.remove()) {
+            abandonedNs.put(each.next(), nowNs);
+        }
         int left = limit;
-        for (Iterator<Map.Entry<Long, Long>> each = abandoned.entrySet().iterator(); each.hasNext(); ) {
+        for (Iterator<Map.Entry<Long, Long>> each = abandonedNs.entrySet().iterator(); each.hasNext(); ) {
             Map.Entry<Long, Long> first = each.next();
-            if (first.getValue() > untilMs) {
+            if (TimeUnit.NANOSECONDS.toMillis(nowNs - first.getValue()) < retentionMs) {
                 return true;
             } else if (left-- == 0) {
                 return false;

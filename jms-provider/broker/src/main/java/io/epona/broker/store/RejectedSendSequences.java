@@ -10,17 +10,18 @@ import java.util.TreeMap;
  * full does not use more memory. Event loop only.
  */
 final class RejectedSendSequences {
-    /**
-     * A client normally receives a rejection at once; a resume repeats only those that may have been lost in transit.
-     */
-    static final int LIMIT = 32_768;
-
+    private final int limit;
     /** Keyed by first sequence; the ranges do not overlap. */
     private final NavigableMap<Long, Range> ranges = new TreeMap<>();
 
     private int count;
 
     private record Range(long last, ErrorCode code) {}
+
+    /** @param limit how many rejections are kept; beyond it the oldest are evicted */
+    RejectedSendSequences(int limit) {
+        this.limit = limit;
+    }
 
     /** Ignores a known sequence, for example when compaction has rewritten its record. */
     void add(long sequence, ErrorCode code) {
@@ -32,7 +33,7 @@ final class RejectedSendSequences {
                 && before.getValue().last() == sequence - 1
                 && before.getValue().code() == code;
         ranges.put(isNext ? before.getKey() : sequence, new Range(sequence, code));
-        if (++count > LIMIT) {
+        if (++count > limit) {
             Map.Entry<Long, Range> oldest = ranges.pollFirstEntry();
             if (oldest.getKey() < oldest.getValue().last()) {
                 ranges.put(oldest.getKey() + 1, oldest.getValue());
@@ -41,8 +42,19 @@ final class RejectedSendSequences {
         }
     }
 
-    /** Null if the sequence was not rejected. */
+    /**
+     * The highest sequence whose rejection may have been evicted; 0 if none. It follows from the table being full, so it
+     * needs no journal record.
+     */
+    long unknownTo() {
+        return count < limit ? 0 : ranges.firstKey() - 1;
+    }
+
+    /** Null if the sequence was not rejected, {@link ErrorCode#OUTCOME_UNKNOWN} if it may have been. */
     ErrorCode get(long sequence) {
+        if (count == limit && sequence < ranges.firstKey()) {
+            return ErrorCode.OUTCOME_UNKNOWN;
+        }
         Map.Entry<Long, Range> range = ranges.floorEntry(sequence);
         return range == null || range.getValue().last() < sequence
                 ? null

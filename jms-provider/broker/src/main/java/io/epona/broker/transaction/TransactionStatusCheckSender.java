@@ -197,7 +197,7 @@ public final class TransactionStatusCheckSender {
             state.producers()
                     .advance(branch.number(), REQUESTED, state.effects().lastPosition());
             // The record of the request may expire: a duplicate request is harmless.
-            state.producers().abandon(branch.number(), nowMs);
+            state.producers().abandon(branch.number());
         } catch (RequestRejectedException e) {
             state.publisher().logRejection("check request for " + branch.xid(), e);
         }

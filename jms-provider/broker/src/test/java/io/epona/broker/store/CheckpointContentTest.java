@@ -10,6 +10,7 @@ import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DurabilityListener;
@@ -152,7 +153,7 @@ class CheckpointContentTest {
 
     @Test
     void shouldKeepSequencesAndRejections() throws Exception {
-        DuplicateSendDetector producers = new DuplicateSendDetector();
+        DuplicateSendDetector producers = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
         producers.advance(1, 10, 800);
         producers.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
         producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
@@ -160,7 +161,7 @@ class CheckpointContentTest {
 
         write(to -> producers.checkpointSteps().forEach(statement -> statement.accept(to)));
 
-        DuplicateSendDetector restored = new DuplicateSendDetector();
+        DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
         assertEquals(10, restored.lastSequence(1));
         assertEquals(producers.rejections(1), restored.rejections(1));
@@ -170,10 +171,10 @@ class CheckpointContentTest {
 
     @Test
     void shouldWriteRejectionsMissingFromTheJournalOnce() throws Exception {
-        DuplicateSendDetector producers = new DuplicateSendDetector();
+        DuplicateSendDetector producers = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
         producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
         producers.rejectUnrecorded(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
-        DuplicateSendDetector restored = new DuplicateSendDetector();
+        DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
 
         write(to -> {
             producers.recordPendingRejections(1, to);
@@ -192,12 +193,12 @@ class CheckpointContentTest {
 
     @Test
     void shouldRewriteOnlyStateRecordedBeforeAPosition() throws Exception {
-        DuplicateSendDetector producers = new DuplicateSendDetector();
+        DuplicateSendDetector producers = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
         producers.advance(1, 10, 800);
         producers.advance(2, 20, 1_600);
         producers.reject(3, 5, ErrorCode.TRANSACTION_ROLLED_BACK, 100);
         producers.advance(3, 30, 1_600);
-        DuplicateSendDetector restored = new DuplicateSendDetector();
+        DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
 
         write(to -> {
             assertTrue(producers.rewriteBefore(1_000, to, 100));
