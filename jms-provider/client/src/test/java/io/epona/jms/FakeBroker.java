@@ -47,7 +47,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class FakeBroker implements AutoCloseable {
     /** The broker's state for a session that is being opened. */
-    record SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {}
+    record SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected, long unknownTo) {
+        SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {
+            this(lastSequence, creditBytes, rejected, 0);
+        }
+    }
 
     /** A page of browsed messages, by message number. {@code isWhole}: whether the closing frame is sent too. */
     record BrowseAnswer(boolean isWhole, boolean isComplete, long... messageNumbers) {}

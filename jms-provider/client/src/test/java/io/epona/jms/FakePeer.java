@@ -142,7 +142,9 @@ final class FakePeer {
         opened.request(request)
                 .session(session)
                 .lastSequence(answer.lastSequence())
-                .creditBytes(answer.creditBytes());
+                .creditBytes(answer.creditBytes())
+                .unknownTo(answer.unknownTo())
+                .retentionMs(Protocol.MIN_PRODUCER_RETENTION_MS);
         SessionOpenedEncoder.RejectedEncoder rejected =
                 opened.rejectedCount(answer.rejected().size());
         for (Map.Entry<Long, ErrorCode> each : answer.rejected().entrySet()) {

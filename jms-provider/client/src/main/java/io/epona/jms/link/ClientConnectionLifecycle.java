@@ -5,6 +5,7 @@ import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -15,8 +16,6 @@ import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.util.ArrayDeque;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,19 +24,6 @@ import java.util.random.RandomGenerator;
 /** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
 final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private static final AsyncLogger LOG = AsyncLogger.of(ClientConnectionLifecycle.class);
-    /** Errors that are not retried, because the broker would close the connection again. */
-    private static final Set<ErrorCode> FATAL_CODES = EnumSet.of(
-            ErrorCode.MALFORMED_FRAME,
-            ErrorCode.UNSUPPORTED_VERSION,
-            ErrorCode.FRAME_TOO_LONG,
-            ErrorCode.NOT_EPONA,
-            ErrorCode.CLIENT_ID_IN_USE,
-            ErrorCode.CREDIT_EXCEEDED,
-            ErrorCode.PROTOCOL_VIOLATION,
-            ErrorCode.CLOSED_BY_ADMINISTRATOR,
-            ErrorCode.AUTHENTICATION_FAILED,
-            ErrorCode.AUTHENTICATION_REQUIRED);
-
     private static final long CLOSE_TIMEOUT_MS = 1_000;
 
     private final EponaUri uri;
@@ -278,7 +264,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         } else if (from != reader) {
             return;
         }
-        if (!FATAL_CODES.contains(reason.code())) {
+        if (!isFinal(reason)) {
             // A stopping broker disconnects its clients one by one, so the reconnect must not reuse this socket.
             from.link().stopSharing();
         }
@@ -302,8 +288,12 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         }
     }
 
+    private static boolean isFinal(ClientErrorCodeAndText reason) {
+        return ConnectionEnding.of(reason.code()) != ConnectionEnding.RESUMABLE;
+    }
+
     private void onHandshakeFailed(ClientErrorCodeAndText reason) {
-        if (FATAL_CODES.contains(reason.code())) {
+        if (isFinal(reason)) {
             dialer.stop();
             moveTo(ClientConnectionState.NEW);
             boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
@@ -321,7 +311,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     }
 
     private void onLost(ClientErrorCodeAndText reason) {
-        if (FATAL_CODES.contains(reason.code())) {
+        if (isFinal(reason)) {
             fail(reason);
         } else {
             moveTo(ClientConnectionState.LOST);
@@ -332,7 +322,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     }
 
     private void onLostAgain(boolean wasWelcomed, ClientErrorCodeAndText reason) {
-        if (FATAL_CODES.contains(reason.code())) {
+        if (isFinal(reason)) {
             fail(reason);
         } else if (wasWelcomed) {
             routes.sessions().forEach(session -> session.events().onLinkLost());

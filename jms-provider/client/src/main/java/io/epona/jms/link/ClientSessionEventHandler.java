@@ -8,7 +8,6 @@ import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 
@@ -82,15 +81,7 @@ final class ClientSessionEventHandler {
 
     void onOpened(SessionOpenedDecoder opened) {
         locked(() -> {
-            long lastSequence = opened.lastSequence();
-            sends.setCredit(opened.creditBytes());
-            for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
-                ErrorCode code = ErrorCode.of(rejected.code());
-                String text =
-                        "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
-                sends.log().reject(rejected.sequence(), new ClientErrorCodeAndText(code, text));
-            }
-            sends.log().confirmTo(lastSequence);
+            sends.onOpened(opened, requests.isCloseSent());
             requests.complete(openRequest, null);
             opening.onSessionAnswered();
             signal();

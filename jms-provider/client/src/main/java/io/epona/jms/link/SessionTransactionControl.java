@@ -11,6 +11,7 @@ import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.xa.SessionXaBranches;
+import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.function.Function;
 
@@ -28,6 +29,9 @@ public final class SessionTransactionControl {
     private final boolean isTransacted;
     private final ClientSessionLock monitor;
     private final ConsumerRollbackHandler recovery;
+
+    /** Set while the application may still ask for the outcome of a commit that the broker has forgotten. */
+    private ClientErrorCodeAndText forgottenCommit;
 
     SessionTransactionControl(
             ClientSessionContext context,
@@ -93,9 +97,13 @@ public final class SessionTransactionControl {
             session.checkNotEnded();
             throwIfRejected(transaction.rollbackCause(), rejection);
             if (!transaction.isEmpty()) {
+                forgottenCommit = null;
                 transaction.commit();
                 throwIfRejected(transaction.awaitSettled(), rejection);
                 session.forgetSettled();
+            } else if (forgottenCommit != null) {
+                // A repeated commit asks for the outcome, and a normal return would claim success.
+                throw forgottenCommit.toException();
             }
         } finally {
             monitor.unlock();
@@ -111,10 +119,20 @@ public final class SessionTransactionControl {
     private void throwIfRejected(
             ClientErrorCodeAndText reason, Function<ClientErrorCodeAndText, JMSException> rejection)
             throws JMSException {
-        if (reason != null) {
-            recoverAll();
-            throw rejection.apply(reason);
+        if (reason == null) {
+            return;
         }
+        boolean isForgotten = reason.code() == ErrorCode.OUTCOME_UNKNOWN;
+        forgottenCommit = isForgotten && isTransacted ? reason : null;
+        JMSException outcome = isForgotten ? reason.toException() : rejection.apply(reason);
+        try {
+            recoverAll();
+        } catch (JMSException e) {
+            // After a timeout or an interrupt the application would commit again, and the empty transaction would
+            // succeed.
+            outcome.addSuppressed(e);
+        }
+        throw outcome;
     }
 
     /**
@@ -130,8 +148,13 @@ public final class SessionTransactionControl {
             session.checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
-                isTaken = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge") != null;
+                ClientErrorCodeAndText reason =
+                        sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge");
                 session.forgetSettled();
+                if (reason != null && reason.code() == ErrorCode.OUTCOME_UNKNOWN) {
+                    throw reason.toException();
+                }
+                isTaken = reason != null;
             }
             if (isTaken) {
                 throw LocalTransactionState.lostToOtherConsumer();
@@ -146,6 +169,7 @@ public final class SessionTransactionControl {
         monitor.lock();
         try {
             session.checkNotEnded();
+            forgottenCommit = null;
             if (transaction.awaitSettled() != null || !transaction.isEmpty() || receiving.hasLoaded()) {
                 recoverAll();
             }

@@ -15,6 +15,7 @@ import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.wire.SessionOpenedDecoder;
 import jakarta.jms.JMSException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -30,6 +31,10 @@ public final class SendFlowControlWindow {
     /** How many destinations are remembered on a link. */
     private static final int KNOWN_LIMIT = 1_000;
 
+    private static final ClientErrorCodeAndText FORGOTTEN = new ClientErrorCodeAndText(
+            ErrorCode.OUTCOME_UNKNOWN,
+            "outcome is unknown: the response was lost, and the broker no longer remembers it");
+
     private final ClientSessionContext context;
     private final ClientFrameWriter writer;
     private final int sendTimeoutMs;
@@ -43,10 +48,17 @@ public final class SendFlowControlWindow {
     /** How many more bytes may be buffered while disconnected. */
     private long offlineBufferBytes;
 
+    /** The highest sequence that may have reached a broker. */
+    private long writtenTo;
+    /** The shortest time for which one of this session's brokers remembers a lost producer. */
+    private long retentionMs = Long.MAX_VALUE;
+
     public SendFlowControlWindow(ClientSessionContext context) {
         this.context = context;
         this.writer = context.writer();
-        this.log = new UnconfirmedSendLog(context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES));
+        this.log = new UnconfirmedSendLog(
+                context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES),
+                new UnsettledSendClock(context.monitor()::nowNs));
         this.sendTimeoutMs = context.uri().option(UriOption.SEND_TIMEOUT_MS);
     }
 
@@ -180,9 +192,26 @@ public final class SendFlowControlWindow {
         creditBytes += bytes;
     }
 
-    public void setCredit(long bytes) {
-        creditBytes = bytes;
-        windowBytes = bytes;
+    /**
+     * Settles the sequences that the broker has processed or may have forgotten. Only the rest may be resent.
+     *
+     * @param isCloseSent whether the broker may have closed the session, which makes it forget the producer
+     */
+    public void onOpened(SessionOpenedDecoder opened, boolean isCloseSent) {
+        creditBytes = opened.creditBytes();
+        windowBytes = creditBytes;
+        // Before version 16 both fields are absent, and negative.
+        retentionMs = Math.min(retentionMs, Math.max(Protocol.MIN_PRODUCER_RETENTION_MS, opened.retentionMs()));
+        log.rejectTo(opened.unknownTo(), FORGOTTEN);
+        for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
+            String text = "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
+            log.reject(rejected.sequence(), new ClientErrorCodeAndText(ErrorCode.of(rejected.code()), text));
+        }
+        log.confirmTo(opened.lastSequence());
+        // No record means "never arrived" only while the broker cannot have forgotten. Half allows for clock drift.
+        if (opened.lastSequence() == 0 && (isCloseSent || log.oldestAgeMs() >= retentionMs / 2)) {
+            log.rejectTo(writtenTo, FORGOTTEN);
+        }
     }
 
     /** Called when the link is lost. */
@@ -200,9 +229,7 @@ public final class SendFlowControlWindow {
     /** Resends as much as the credit allows; returns whether the replay is complete. */
     public boolean replay() {
         for (UnconfirmedSendOrCommit next = toReplay.peek(); next != null; next = toReplay.peek()) {
-            // A commit is resent even if it is settled: a voided one has an outcome here, but the broker has not seen
-            // it.
-            boolean isNeeded = next instanceof UnconfirmedSendOrCommit.Commit || !log.isSettled(next.settledBy());
+            boolean isNeeded = !log.isResolved(next.settledBy());
             if (isNeeded && next instanceof UnconfirmedSendOrCommit.Message && creditBytes <= 0) {
                 return false;
             }
@@ -218,7 +245,9 @@ public final class SendFlowControlWindow {
         if (sent instanceof UnconfirmedSendOrCommit.Message message) {
             EncodedMessageSlice bytes = message.piece().bytes();
             creditBytes -= writer.send(context.number(), message.isTransacted(), message.sequence(), bytes, isAwaited);
+            writtenTo = message.isTransacted() ? writtenTo : Math.max(writtenTo, message.sequence());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
+            writtenTo = Math.max(writtenTo, commit.settledBy());
             OutgoingFrame frame = SessionRequestEncoder.commit(
                     context.number(), commit.settledBy(), commit.sendCount(), commit.ranges());
             if (isAwaited) {

@@ -7,9 +7,10 @@ import io.epona.protocol.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The sends and commits of a session that the broker has not settled, in order. Persistent sends and commits each take
@@ -26,9 +27,16 @@ public final class UnconfirmedSendLog {
             ErrorCode.TRANSACTION_ROLLED_BACK,
             "the connection was lost during a transaction of more than transactionReplayBytes");
 
+    /** In sequence order and without gaps. Entries leave at the head, so that no outcome costs a search. */
     private final ArrayDeque<UnconfirmedSendOrCommit> unsettled = new ArrayDeque<>();
+    /** The rejected sequences whose entries are still behind an unsettled one. */
+    private final Set<Long> rejectedAhead = new HashSet<>();
+
+    private final UnsettledSendClock clock;
     private final ResendBufferArena chunks = new ResendBufferArena();
+    /** The rejections that the application has yet to learn. */
     private final Map<Long, ClientErrorCodeAndText> rejections = new HashMap<>();
+
     private long nextSequence = 1;
     /** All sequences up to this one are confirmed, apart from those rejected. */
     private long settledTo;
@@ -41,14 +49,21 @@ public final class UnconfirmedSendLog {
     private int keptCount;
 
     /** @param replayLimit the most bytes of a transaction to keep; nothing is kept of a larger one */
-    UnconfirmedSendLog(long replayLimit) {
+    UnconfirmedSendLog(long replayLimit, UnsettledSendClock clock) {
         this.replayLimit = replayLimit;
+        this.clock = clock;
     }
 
     /** Keeps a non-transacted message until it is confirmed. */
     UnconfirmedSendOrCommit.Message addSend(EncodedMessageSlice message) {
-        long sequence = nextSequence++;
-        return add(new UnconfirmedSendOrCommit.Message(sequence, sequence, false, chunks.copyOf(message)));
+        ResendBufferArena.MessageCopy copy = chunks.copyOf(message);
+        long sequence = takeSequence();
+        return add(new UnconfirmedSendOrCommit.Message(sequence, sequence, false, copy));
+    }
+
+    private long takeSequence() {
+        clock.onAdded(nextSequence);
+        return nextSequence++;
     }
 
     /**
@@ -82,7 +97,7 @@ public final class UnconfirmedSendLog {
     /** The total size of the unconfirmed non-transacted messages. */
     long unconfirmedBytes() {
         long bytes = 0;
-        for (UnconfirmedSendOrCommit sent : unsettled) {
+        for (UnconfirmedSendOrCommit sent : snapshot()) {
             if (sent instanceof UnconfirmedSendOrCommit.Message message && !message.isTransacted()) {
                 bytes += message.piece().length();
             }
@@ -103,7 +118,7 @@ public final class UnconfirmedSendLog {
 
     UnconfirmedSendOrCommit.Commit addCommit(List<AckRange> ranges) {
         UnconfirmedSendOrCommit.Commit commit =
-                add(new UnconfirmedSendOrCommit.Commit(nextSequence++, transactionCount, ranges));
+                add(new UnconfirmedSendOrCommit.Commit(takeSequence(), transactionCount, ranges));
         beginTransaction();
         return commit;
     }
@@ -116,27 +131,49 @@ public final class UnconfirmedSendLog {
     /** The broker has confirmed everything up to this sequence that it has not rejected. */
     public void confirmTo(long sequence) {
         settledTo = Math.max(settledTo, sequence);
-        while (!unsettled.isEmpty() && unsettled.peek().settledBy() <= settledTo) {
-            release(unsettled.poll());
-        }
+        releaseSettled();
     }
 
     /** Ignores the rejection of an already settled sequence, which a resume may repeat. */
     public void reject(long sequence, ClientErrorCodeAndText reason) {
-        boolean isNews = false;
-        for (Iterator<UnconfirmedSendOrCommit> each = unsettled.iterator(); each.hasNext(); ) {
-            UnconfirmedSendOrCommit sent = each.next();
-            if (sent.settledBy() == sequence) {
-                isNews = true;
-                each.remove();
-                if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-                    chunks.release(message.piece());
-                }
+        if (sequence > settledTo && sequence < nextSequence && rejectedAhead.add(sequence)) {
+            rejections.put(sequence, reason);
+            releaseSettled();
+        }
+    }
+
+    /** Fails the sequences up to this one that are still unsettled. */
+    void rejectTo(long last, ClientErrorCodeAndText reason) {
+        while (settledTo < Math.min(last, nextSequence - 1)) {
+            reject(settledTo + 1, reason);
+        }
+    }
+
+    private void releaseSettled() {
+        while (!unsettled.isEmpty() && isResolved(unsettled.peek().settledBy())) {
+            UnconfirmedSendOrCommit sent = unsettled.poll();
+            // A sequence's last entry is its commit, or a message outside a transaction.
+            boolean isLast = !(sent instanceof UnconfirmedSendOrCommit.Message message && message.isTransacted());
+            boolean isRejected = isLast && !rejectedAhead.isEmpty() && rejectedAhead.remove(sent.settledBy());
+            if (isRejected) {
+                settledTo = Math.max(settledTo, sent.settledBy());
+            }
+            // A rejected commit has acknowledged nothing.
+            if (!isRejected || sent instanceof UnconfirmedSendOrCommit.Message) {
+                release(sent);
             }
         }
-        if (isNews) {
-            rejections.put(sequence, reason);
-        }
+        clock.onSettledTo(settledTo);
+    }
+
+    /** Whether the broker has confirmed or rejected the sequence, so that it must not be resent. */
+    boolean isResolved(long sequence) {
+        return sequence <= settledTo || !rejectedAhead.isEmpty() && rejectedAhead.contains(sequence);
+    }
+
+    /** See {@link UnsettledSendClock#oldestAgeMs}. */
+    long oldestAgeMs() {
+        return clock.oldestAgeMs();
     }
 
     private void release(UnconfirmedSendOrCommit sent) {
@@ -162,7 +199,7 @@ public final class UnconfirmedSendLog {
     /** Returns a new list of the unsettled commits. */
     List<UnconfirmedSendOrCommit.Commit> commits() {
         List<UnconfirmedSendOrCommit.Commit> commits = new ArrayList<>();
-        for (UnconfirmedSendOrCommit sent : unsettled) {
+        for (UnconfirmedSendOrCommit sent : snapshot()) {
             if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
                 commits.add(commit);
             }
@@ -191,7 +228,7 @@ public final class UnconfirmedSendLog {
     }
 
     public boolean isSettled(long sequence) {
-        return sequence <= settledTo || !rejections.isEmpty() && rejections.containsKey(sequence);
+        return isResolved(sequence) || !rejections.isEmpty() && rejections.containsKey(sequence);
     }
 
     /** Returns and forgets the reason why this sequence was rejected; null if it was not. */
@@ -201,7 +238,9 @@ public final class UnconfirmedSendLog {
 
     /** Returns the entries to resend, oldest first. */
     ArrayDeque<UnconfirmedSendOrCommit> snapshot() {
-        return new ArrayDeque<>(unsettled);
+        ArrayDeque<UnconfirmedSendOrCommit> entries = new ArrayDeque<>(unsettled);
+        entries.removeIf(sent -> isResolved(sent.settledBy()));
+        return entries;
     }
 
     boolean isEmpty() {

@@ -16,7 +16,7 @@ class UnconfirmedSendLogTest {
     private static final ClientErrorCodeAndText REFUSAL =
             new ClientErrorCodeAndText(ErrorCode.RESOURCES_EXHAUSTED, "no room");
 
-    private final UnconfirmedSendLog log = new UnconfirmedSendLog(10);
+    private final UnconfirmedSendLog log = new UnconfirmedSendLog(10, new UnsettledSendClock(() -> 0));
 
     private static EncodedMessageSlice bytes(String text) {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
@@ -52,6 +52,23 @@ class UnconfirmedSendLogTest {
         assertEquals(REFUSAL, log.takeRejection(2));
         assertNull(log.takeRejection(2));
         assertEquals(List.of(1L), unsettled());
+    }
+
+    /** With a search per rejection, this would exceed the timeout of tests. */
+    @Test
+    void shouldSettleManyRejectionsInEitherOrder() {
+        int count = 400_000;
+        for (int i = 0; i < count; i++) {
+            log.addSend(bytes("x"));
+        }
+
+        for (int i = 1; i <= count / 2; i++) {
+            log.reject(i, REFUSAL);
+            log.reject(count + 1 - i, REFUSAL);
+        }
+
+        assertTrue(log.isEmpty());
+        assertEquals(REFUSAL, log.takeRejection(count));
     }
 
     @Test
