@@ -5,6 +5,7 @@ import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.destination.DestinationBacklog;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DestinationLimits;
@@ -30,7 +31,7 @@ public final class QueueOverflowEvictor {
     /** How often ages are checked, and evictions that failed are retried. */
     private static final long CHECK_INTERVAL_MS = 500;
 
-    /** How long waiting consumers have precedence. Under steady load a queue may always be due for dispatch. */
+    /** How long waiting consumers and due messages have precedence. Under steady load there may always be some. */
     private static final long MAX_DEFERRAL_MS = 500;
 
     private final BacklogIndexRegistry backlogs;
@@ -157,6 +158,8 @@ public final class QueueOverflowEvictor {
             int index = owner.entries().index();
             if (left <= 0 || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
                 return Result.DEFERRED;
+            } else if (backlog.limits().isForOldest() && isAwaitingRelease(backlog, nowMs)) {
+                return Result.DEFERRED;
             } else if (backlog.limits().isForOldest() && chunk.isExpired(index, nowMs)) {
                 // The message is about to be expired, and belongs in the expiry queue.
                 return Result.DEFERRED;
@@ -183,6 +186,12 @@ public final class QueueOverflowEvictor {
     private boolean isForConsumers(DestinationBacklog backlog, long position, long nowMs) {
         return backlog.owner().queue().isScheduled()
                 && (position >= journal.durablePosition() || backlog.defer(nowMs) < MAX_DEFERRAL_MS);
+    }
+
+    /** A due message that is released later may be the oldest, and would outlast newer ones that are evicted now. */
+    private static boolean isAwaitingRelease(DestinationBacklog backlog, long nowMs) {
+        return QueueEntryDeadlines.isReleasePending(backlog.owner().queue(), nowMs)
+                && backlog.defer(nowMs) < MAX_DEFERRAL_MS;
     }
 
     private void drop(MessageQueue queue, QueueEntryChunk chunk, int index) {

@@ -1,6 +1,7 @@
 package io.epona.broker.destination;
 
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationProperties;
@@ -78,7 +79,7 @@ public final class DestinationSendGate {
         }
         MessageQueue full = fullQueue();
         BacklogIndex index = full == null ? null : BacklogIndex.of(full);
-        return index == null || index.isExact();
+        return index == null || index.isExact() && !isAgeUnknown(full);
     }
 
     /** The first queue that has reached a limit, or may have while its index catches up; null if there is none. */
@@ -119,7 +120,14 @@ public final class DestinationSendGate {
         BacklogIndex index = BacklogIndex.of(queue);
         DestinationBacklog backlog = index == null ? null : index.backlog(target.nameText());
         return index != null && index.isRebuilding()
+                || isAgeUnknown(queue)
                 || backlog != null && backlog.findOldest() && backlog.isOldestTooOld(targets.nowMs());
+    }
+
+    /** After a stall or a clock jump, a delayed message can be too old before it is released. */
+    private boolean isAgeUnknown(MessageQueue queue) {
+        return limits.maxAgeMs() > 0
+                && QueueEntryDeadlines.isReleasePending(queue, targets.nowMs() - limits.maxAgeMs());
     }
 
     /** Whether producers should send synchronously, because the next message may be blocked or rejected. */

@@ -30,6 +30,14 @@ public final class QueueEntryDeadlines {
         }
     }
 
+    /**
+     * Whether the queue may have a message that was due by this time and is not ready yet. Due messages are released in
+     * batches, at the end of duty cycles.
+     */
+    public static boolean isReleasePending(MessageQueue queue, long dueMs) {
+        return queue.delayedCount > 0 && queue.deadlines.nextMs() <= dueMs;
+    }
+
     /** Reschedules a chunk from {@link QueueChunkDeadlineHeap#pollDue} without processing it. */
     public static void postpone(MessageQueue queue, QueueEntryChunk chunk, long deadlineMs) {
         queue.deadlines.schedule(chunk, deadlineMs);
