@@ -30,6 +30,12 @@ final class BenchmarkOutputOptions {
         figures.forEach((name, value) ->
                 spec.commandLine().getOut().println(name + ": " + BenchmarkNumberFormat.significant((Double) value)));
         spec.commandLine().getOut().flush();
+        write(format, spec, figures, provider, data);
+    }
+
+    /** As {@link #report}, but prints nothing. The figures may be nested. */
+    void write(String format, CommandSpec spec, Map<String, Object> figures, Map<String, Object> provider, Path data)
+            throws IOException {
         if (json != null) {
             Map<String, Object> map = new LinkedHashMap<>();
             map.put("format", format);

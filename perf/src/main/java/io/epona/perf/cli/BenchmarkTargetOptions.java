@@ -70,6 +70,12 @@ final class BenchmarkTargetOptions {
     private Path rabbitMq;
 
     @Option(
+            names = "--epona",
+            paramLabel = "DIR",
+            description = "Another built checkout of Epona, whose broker and client are measured (default: this one).")
+    private Path checkout;
+
+    @Option(
             names = "--data",
             paramLabel = "DIR",
             description = "Data directory for a broker that the harness starts (default: the temporary directory).")
@@ -97,7 +103,13 @@ final class BenchmarkTargetOptions {
     /** @param needed broker settings that the command requires; the harness must then start the broker itself */
     BenchmarkTarget open(Map<String, String> needed)
             throws PerfCommandException, BenchmarkProviderException, IOException {
-        BenchmarkTarget target = startOrConnect(needed);
+        return open(needed, List.of());
+    }
+
+    /** As {@link #open(Map)}, with options for the JVM of a broker that the harness starts. */
+    BenchmarkTarget open(Map<String, String> needed, List<String> jvmOptions)
+            throws PerfCommandException, BenchmarkProviderException, IOException {
+        BenchmarkTarget target = startOrConnect(needed, jvmOptions);
         try {
             for (String option : clientOptions) {
                 target.addClientOption(option);
@@ -109,7 +121,7 @@ final class BenchmarkTargetOptions {
         }
     }
 
-    private BenchmarkTarget startOrConnect(Map<String, String> needed)
+    private BenchmarkTarget startOrConnect(Map<String, String> needed, List<String> jvmOptions)
             throws PerfCommandException, BenchmarkProviderException, IOException {
         if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
             throw new PerfCommandException(
@@ -121,6 +133,9 @@ final class BenchmarkTargetOptions {
             if (provider != null) {
                 throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
             }
+            if (checkout != null) {
+                throw new PerfCommandException(PerfExitCode.USAGE, "choose --epona or --factory", null);
+            }
             return BenchmarkTarget.connect(
                     factory, new BenchmarkConnectionFactorySpec(files(), factory, url, properties, lookup));
         }
@@ -131,6 +146,9 @@ final class BenchmarkTargetOptions {
             }
             Map<String, String> all = new LinkedHashMap<>(needed);
             all.putAll(settings);
+            for (String option : jvmOptions) {
+                preset = preset.withJvmOption(option);
+            }
             return BenchmarkTarget.start(preset.with(all), data);
         }
         BenchmarkConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
@@ -142,8 +160,9 @@ final class BenchmarkTargetOptions {
     }
 
     BenchmarkProviderPreset preset() throws BenchmarkProviderException {
-        return BenchmarkPresetRegistry.named(provider == null ? "epona" : provider)
+        BenchmarkProviderPreset preset = BenchmarkPresetRegistry.named(provider == null ? "epona" : provider)
                 .withRabbitMq(rabbitMq);
+        return checkout == null ? preset : preset.withCheckout(checkout);
     }
 
     /** The data directory of a broker that the harness starts. */

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             FailoverBenchmarkCommand.class,
             ReplayBenchmarkCommand.class,
             SearchBenchmarkCommand.class,
+            IsolationBenchmarkCommand.class,
             CountFsyncsCommand.class,
             ListBenchmarkProvidersCommand.class
         })

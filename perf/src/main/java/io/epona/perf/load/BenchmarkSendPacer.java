@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Decides when a producer sends its next message. Confined to the producer's thread. */
-interface BenchmarkSendPacer {
+public interface BenchmarkSendPacer {
     /**
      * Waits until the next message is due. An interrupt ends the wait.
      *

@@ -35,6 +35,24 @@ public interface BenchmarkProviderPreset {
         return this;
     }
 
+    /**
+     * Returns a preset that takes Epona's broker and client from another checkout, which must be built.
+     *
+     * @throws BenchmarkProviderException if this is not a preset for a single Epona broker
+     */
+    default BenchmarkProviderPreset withCheckout(Path checkout) throws BenchmarkProviderException {
+        throw new BenchmarkProviderException("provider is not a single Epona broker: name=" + name());
+    }
+
+    /**
+     * Returns a preset that starts the broker's JVM with this additional option.
+     *
+     * @throws BenchmarkProviderException if the preset does not support that
+     */
+    default BenchmarkProviderPreset withJvmOption(String option) throws BenchmarkProviderException {
+        throw new BenchmarkProviderException("provider takes no JVM options: name=" + name() + " option=" + option);
+    }
+
     /** The client and broker jars, downloaded if necessary. */
     List<Path> jars() throws BenchmarkProviderException;
 

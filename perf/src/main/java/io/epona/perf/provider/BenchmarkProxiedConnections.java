@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Creates connections that each pass through their own proxy and can be cut individually. Each has its own factory,
+ * Creates connections that each pass through their own proxy and can be cut or rate-limited individually. Each has its own factory,
  * because a client may share one socket among connections to the same address. Not thread-safe.
  */
 public final class BenchmarkProxiedConnections implements BenchmarkConnectionSupplier, AutoCloseable {
@@ -18,14 +18,17 @@ public final class BenchmarkProxiedConnections implements BenchmarkConnectionSup
 
     private final BenchmarkConnectionFactorySpec spec;
     private final InetSocketAddress broker;
-    private final List<DisconnectingProxy> detours = new ArrayList<>();
+    private final LinkSpeed speed;
+    private final List<LoopbackProxy> detours = new ArrayList<>();
 
-    BenchmarkProxiedConnections(BenchmarkConnectionFactorySpec spec) throws BenchmarkProviderException {
+    BenchmarkProxiedConnections(BenchmarkConnectionFactorySpec spec, LinkSpeed speed)
+            throws BenchmarkProviderException {
         this.spec = spec;
+        this.speed = speed;
         Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
         if (!matcher.find()) {
-            throw new BenchmarkProviderException(
-                    "cutting connections requires a URL with a host and a port: url=" + spec.url());
+            throw new BenchmarkProviderException((speed.isLimited() ? "a slow link" : "cutting connections")
+                    + " requires a URL with a host and a port: url=" + spec.url());
         }
         broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
     }
@@ -33,7 +36,7 @@ public final class BenchmarkProxiedConnections implements BenchmarkConnectionSup
     @Override
     public Connection connect() throws JMSException {
         try {
-            DisconnectingProxy detour = new DisconnectingProxy(broker);
+            LoopbackProxy detour = new LoopbackProxy(broker, speed);
             detours.add(detour);
             String url = ADDRESS.matcher(spec.url()).replaceFirst("127.0.0.1:" + detour.port());
             return spec.withUrl(url).create().createConnection();
@@ -56,12 +59,22 @@ public final class BenchmarkProxiedConnections implements BenchmarkConnectionSup
 
     /** Lets all connections reach the broker again. */
     public void restore() {
-        detours.forEach(DisconnectingProxy::restore);
+        detours.forEach(LoopbackProxy::restore);
+    }
+
+    /** The bytes that all connections have received. */
+    public long bytesToClients() {
+        return detours.stream().mapToLong(LoopbackProxy::bytesToClient).sum();
+    }
+
+    /** Lets the existing connections run at full speed. */
+    public void removeRateLimit() {
+        detours.forEach(LoopbackProxy::removeRateLimit);
     }
 
     @Override
     public void close() throws IOException {
-        for (DisconnectingProxy detour : detours) {
+        for (LoopbackProxy detour : detours) {
             detour.close();
         }
     }

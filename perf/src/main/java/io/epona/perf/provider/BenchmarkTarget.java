@@ -147,7 +147,17 @@ public final class BenchmarkTarget implements AutoCloseable {
      * @throws BenchmarkProviderException if the URL has no host and port
      */
     public BenchmarkProxiedConnections proxiedConnections() throws BenchmarkProviderException {
-        return new BenchmarkProxiedConnections(factory);
+        return new BenchmarkProxiedConnections(factory, LinkSpeed.UNLIMITED);
+    }
+
+    /**
+     * Returns a connector whose connections each have a slow link, and additional Epona URL options.
+     *
+     * @throws BenchmarkProviderException if the URL has no host and port
+     */
+    public BenchmarkProxiedConnections slowConnections(LinkSpeed speed, String options)
+            throws BenchmarkProviderException {
+        return new BenchmarkProxiedConnections(factory.withOption(options), speed);
     }
 
     /** Describes the target for the result file. */

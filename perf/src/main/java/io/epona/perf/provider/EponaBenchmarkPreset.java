@@ -20,24 +20,32 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
 
     private static final String SERVER = "jms-provider/server/target";
 
+    private static final String JVM_OPTIONS = "jms-provider/distribution/src/main/launcher/jvm.options";
     private static final String LEVEL = "durability";
 
     private final String name;
     private final Map<String, String> settings;
 
+    /** Null for the checkout that contains the harness. */
+    private final Path checkout;
+
+    private final List<String> jvmOptions;
+
     /** Uses the default settings. */
     EponaBenchmarkPreset() {
-        this("epona", Map.of());
+        this("epona", Map.of(), null, List.of());
     }
 
-    private EponaBenchmarkPreset(String name, Map<String, String> settings) {
+    private EponaBenchmarkPreset(String name, Map<String, String> settings, Path checkout, List<String> jvmOptions) {
         this.name = name;
         this.settings = settings;
+        this.checkout = checkout;
+        this.jvmOptions = jvmOptions;
     }
 
     /** At the durability level {@code os}, to compare with brokers that do not fsync. */
     static EponaBenchmarkPreset withoutFsync() {
-        return new EponaBenchmarkPreset("epona-os", Map.of(LEVEL, "os"));
+        return new EponaBenchmarkPreset("epona-os", Map.of(LEVEL, "os"), null, List.of());
     }
 
     @Override
@@ -47,7 +55,8 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
 
     @Override
     public String description() {
-        return "Epona of this checkout, as `epona run` starts it: level " + level();
+        return "Epona of " + (checkout == null ? "this checkout" : checkout) + ", as `epona run` starts it: level "
+                + level();
     }
 
     String level() {
@@ -65,7 +74,7 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
 
     @Override
     public List<Path> jars() throws BenchmarkProviderException {
-        String set = System.getProperty(JARS);
+        String set = checkout == null ? System.getProperty(JARS) : classPath(checkout.resolve(SERVER));
         List<Path> jars = new ArrayList<>();
         try {
             for (String entry : (set == null ? builtBeside() : set).split(File.pathSeparator)) {
@@ -86,11 +95,31 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
         for (Path up = BenchmarkMachineDescription.codeLocation(); up != null; up = up.getParent()) {
             Path server = up.resolve(SERVER);
             if (Files.isDirectory(server.resolve("lib"))) {
-                return server.resolve("classes") + File.pathSeparator + server.resolve("lib") + "/*";
+                return classPath(server);
             }
         }
         throw new BenchmarkProviderException("Epona's jars not found; build Epona or specify them with -D" + JARS
                 + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + BenchmarkMachineDescription.codeLocation());
+    }
+
+    private static String classPath(Path server) {
+        return server.resolve("classes") + File.pathSeparator + server.resolve("lib") + "/*";
+    }
+
+    @Override
+    public EponaBenchmarkPreset withCheckout(Path other) throws BenchmarkProviderException {
+        if (!Files.isDirectory(other.resolve(SERVER).resolve("lib"))) {
+            throw new BenchmarkProviderException("not a built checkout of Epona; run its ./epona once: checkout="
+                    + other + " lookedFor=" + SERVER + "/lib");
+        }
+        return new EponaBenchmarkPreset(name, settings, other.toAbsolutePath().normalize(), jvmOptions);
+    }
+
+    @Override
+    public EponaBenchmarkPreset withJvmOption(String option) {
+        List<String> all = new ArrayList<>(jvmOptions);
+        all.add(option);
+        return new EponaBenchmarkPreset(name, settings, checkout, all);
     }
 
     @Override
@@ -113,7 +142,7 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
     public EponaBenchmarkPreset with(Map<String, String> further) {
         Map<String, String> all = new LinkedHashMap<>(settings);
         all.putAll(further);
-        return new EponaBenchmarkPreset(name, all);
+        return new EponaBenchmarkPreset(name, all, checkout, jvmOptions);
     }
 
     @Override
@@ -124,6 +153,7 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
     /** Returns the command line that starts a broker. The caller may append options. */
     List<String> command(List<String> flags, Path data, int port) throws BenchmarkProviderException, IOException {
         List<String> options = new ArrayList<>(List.of(options()));
+        options.addAll(jvmOptions);
         options.addAll(flags);
         List<String> command = BenchmarkBrokerLaunchSpec.java(options, jars());
         command.addAll(List.of("io.epona.server.cli.EponaCli", "run", "--until-stdin-ends"));
@@ -136,14 +166,19 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
         return command;
     }
 
-    private static String options() {
-        return System.getProperty(OPTIONS, "-XX:+ExitOnOutOfMemoryError");
+    private String options() {
+        return checkout != null
+                ? "@" + checkout.resolve(JVM_OPTIONS)
+                : System.getProperty(OPTIONS, "-XX:+ExitOnOutOfMemoryError");
     }
 
     Map<String, Object> settings() {
         Map<String, Object> described = new LinkedHashMap<>(settings);
         described.put(LEVEL, level());
         described.put("jvm", options().startsWith("@") ? "the launcher's" : options());
+        if (!jvmOptions.isEmpty()) {
+            described.put("jvmOptions", jvmOptions);
+        }
         return described;
     }
 }

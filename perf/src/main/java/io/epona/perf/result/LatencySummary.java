@@ -55,7 +55,8 @@ public record LatencySummary(
         }
     }
 
-    Map<String, Object> toMap() {
+    /** The figures with the histogram. */
+    public Map<String, Object> toMap() {
         Map<String, Object> map = shortMap();
         map.put("hdr", encoded);
         return map;

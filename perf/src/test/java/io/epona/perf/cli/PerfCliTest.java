@@ -124,11 +124,32 @@ class PerfCliTest {
 
     @Test
     void shouldNotSetUpAnAlreadyRunningBroker() {
-        for (String command : List.of("replay", "search")) {
+        for (String command : List.of("replay", "search", "isolation")) {
             assertEquals(2, perf(command, "--url", broker.uri()), command);
         }
         assertEquals(2, perfOnBroker("run", "--set", "destinations.#.retentionMs=1"));
         assertTrue(err.toString().contains("leave out --url and --factory"), err.toString());
+    }
+
+    @Test
+    void shouldMeasureIsolation() throws Exception {
+        Path json = directory.resolve("isolation.json");
+
+        int code = perfOnBroker(
+                "isolation", "--rows", "catch-up", "--duration", "0.05", "--timeout", "60", "--json", json.toString());
+
+        assertEquals(0, code, err + " " + out);
+        assertTrue(out.toString().startsWith("catch-up: p99 ratio "), out.toString());
+        assertTrue(Files.readString(json).contains("\"p99Ratio\""), Files.readString(json));
+    }
+
+    @Test
+    void shouldRejectBadIsolationOptions() {
+        assertEquals(2, perf("isolation", "--rows", "nothing"));
+        assertEquals(2, perf("isolation", "--duration", "0"));
+        assertEquals(1, perf("isolation", "--epona", directory.toString()));
+        assertTrue(err.toString().contains("no such row: row=nothing known=full-queue,"), err.toString());
+        assertTrue(err.toString().contains("not a built checkout"), err.toString());
     }
 
     @Test

@@ -9,20 +9,33 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 
-/** An in-process TCP proxy between one client and the broker that can simulate an outage. Thread-safe. */
-final class DisconnectingProxy implements AutoCloseable {
-    private static final int BUFFER_LENGTH = 64 * 1024;
+/** An in-process TCP proxy between one client and the broker that simulates an outage or a slow link. Thread-safe. */
+final class LoopbackProxy implements AutoCloseable {
+    /** A proxy thread that is late by less than this catches up, so that its own overhead does not lower the rate. */
+    private static final long CATCH_UP_NS = 1_000_000;
+
     private static final int BACKLOG = 50;
 
     private final ServerSocket server;
     private final InetSocketAddress broker;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final AtomicLong bytesToClient = new AtomicLong();
     private volatile boolean isCut;
+    private volatile LinkSpeed speed;
 
-    DisconnectingProxy(InetSocketAddress broker) throws IOException {
+    LoopbackProxy(InetSocketAddress broker, LinkSpeed speed) throws IOException {
         this.broker = broker;
-        server = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+        this.speed = speed;
+        server = new ServerSocket();
+        if (speed.isLimited()) {
+            // Accepted sockets inherit this; setting it later would not shrink the window that they have advertised.
+            server.setReceiveBufferSize(speed.bufferSize());
+        }
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), BACKLOG);
         start(this::accept);
     }
 
@@ -33,12 +46,20 @@ final class DisconnectingProxy implements AutoCloseable {
     /** Closes the client's connections, and closes new ones as soon as they arrive. */
     void cut() {
         isCut = true;
-        open.forEach(DisconnectingProxy::end);
+        open.forEach(LoopbackProxy::end);
     }
 
     /** Accepts connections again. */
     void restore() {
         isCut = false;
+    }
+
+    long bytesToClient() {
+        return bytesToClient.get();
+    }
+
+    void removeRateLimit() {
+        speed = LinkSpeed.UNLIMITED;
     }
 
     private static void start(Runnable work) {
@@ -63,6 +84,9 @@ final class DisconnectingProxy implements AutoCloseable {
         open.add(client);
         open.add(onward);
         try {
+            if (speed.isLimited()) {
+                onward.setReceiveBufferSize(speed.bufferSize());
+            }
             onward.connect(broker);
             client.setTcpNoDelay(true);
             onward.setTcpNoDelay(true);
@@ -75,23 +99,38 @@ final class DisconnectingProxy implements AutoCloseable {
             forget(client, onward);
             return;
         }
-        start(() -> pump(client, onward));
-        start(() -> pump(onward, client));
+        start(() -> pump(client, onward, length -> {}));
+        start(() -> pump(onward, client, bytesToClient::addAndGet));
     }
 
-    private void pump(Socket from, Socket to) {
-        byte[] buffer = new byte[BUFFER_LENGTH];
+    private void pump(Socket from, Socket to, IntConsumer onForwarded) {
+        byte[] buffer = new byte[speed.chunkSize()];
+        long dueNs = System.nanoTime();
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                if (speed.isLimited()) {
+                    dueNs = awaitTransmission(dueNs, length);
+                }
                 out.write(buffer, 0, length);
+                onForwarded.accept(length);
             }
         } catch (IOException e) {
             // The connection was cut or one side closed it. Close the other side too.
         } finally {
             forget(from, to);
         }
+    }
+
+    /** Waits for as long as the link takes for these bytes. Returns the time at which they were due. */
+    private long awaitTransmission(long previousDueNs, int length) {
+        long nowNs = System.nanoTime();
+        long dueNs = (nowNs - previousDueNs < CATCH_UP_NS ? previousDueNs : nowNs) + speed.transmissionNs(length);
+        for (; dueNs - nowNs > 0; nowNs = System.nanoTime()) {
+            LockSupport.parkNanos(dueNs - nowNs);
+        }
+        return dueNs;
     }
 
     private void forget(Socket one, Socket other) {
