@@ -20,28 +20,39 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
 
-/** A core in memory on the test's thread, with sockets and a clock that fail on demand. Only timers without a delay run. */
+/** A core in memory on the test's thread, with sockets and a clock that fail on demand. Timers run as the test passes time. */
 public final class SingleThreadedCore implements BrokerEventLoop, DurabilityListener {
     private static final Runnable NO_FAULT = () -> {};
 
+    private static final int HEARTBEAT_MS = 600_000;
+
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Queue<Delayed> timers = new PriorityQueue<>(Comparator.comparingLong(Delayed::dueNs));
     private final BrokerCore core;
     private Runnable onNextTime = NO_FAULT;
     private long lastConnection;
     private long nowNs;
 
+    private record Delayed(long dueNs, Runnable task) {}
+
     public SingleThreadedCore() throws Exception {
+        this(DestinationSettings.DEFAULT);
+    }
+
+    public SingleThreadedCore(DestinationSettings destinations) throws Exception {
         BrokerCoreSettings settings = new BrokerCoreSettings(
                 Limits.defaults(),
                 BrokerCoreSettings.DEFAULT_GRACE_MS,
                 false,
                 Durability.MEMORY,
-                DestinationSettings.DEFAULT,
+                destinations,
                 Users.none(),
                 BrokerCoreSettings.XaSettings.DEFAULT);
         core = new BrokerCore(settings, recovery -> new VolatileJournal(this), this, this::time);
@@ -55,7 +66,7 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
     /** Connects a new client and opens session 1. */
     public Socket connect(String clientId) throws IOException {
         Socket socket = new Socket();
-        socket.client.hello(++lastConnection, false, clientId).openSession(1, lastConnection);
+        socket.client.hello(++lastConnection, false, clientId, HEARTBEAT_MS).openSession(1, lastConnection);
         socket.take();
         return socket;
     }
@@ -64,9 +75,12 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
         onNextTime = fault;
     }
 
-    /** Advances the loop's clock. */
+    /** Advances the loop's clock. The timers that are then due run in the next {@link Socket#take}. */
     public void pass(long ms) {
         nowNs += TimeUnit.MILLISECONDS.toNanos(ms);
+        while (!timers.isEmpty() && timers.element().dueNs() <= nowNs) {
+            tasks.add(timers.remove().task());
+        }
     }
 
     @Override
@@ -85,10 +99,16 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
 
     @Override
     public Timer schedule(long delayMs, Runnable task) {
+        Delayed timer = new Delayed(nowNs + TimeUnit.MILLISECONDS.toNanos(delayMs), task);
         if (delayMs == 0) {
             tasks.add(task);
+        } else {
+            timers.add(timer);
         }
-        return () -> tasks.remove(task);
+        return () -> {
+            timers.remove(timer);
+            tasks.remove(task);
+        };
     }
 
     @Override

@@ -199,9 +199,13 @@ public final class WireClient implements AutoCloseable {
         return write(frame.encodedLength());
     }
 
-    WireClient openDurableConsumer(int session, int consumer, String topic, String subscription, String selector)
+    public WireClient openDurableConsumer(int session, int consumer, String topic, String subscription, String selector)
             throws IOException {
         return openTopicConsumer(session, consumer, topic, subscription, selector, new Terms(true, false, false));
+    }
+
+    public WireClient openSubscriber(int session, int consumer, String topic, String selector) throws IOException {
+        return openTopicConsumer(session, consumer, topic, "", selector, new Terms(false, false, false));
     }
 
     WireClient openSharedConsumer(int session, int consumer, String topic, String subscription, boolean isDurable)
@@ -293,12 +297,12 @@ public final class WireClient implements AutoCloseable {
     }
 
     /** @param dueMs earliest delivery time, 0 for no delay */
-    static byte[] message(DestinationKind kind, String destination, String body, long dueMs) {
+    public static byte[] message(DestinationKind kind, String destination, String body, long dueMs) {
         return message(kind, destination, body, dueMs, "");
     }
 
     /** @param group empty for none */
-    static byte[] message(DestinationKind kind, String destination, String body, long dueMs, String group) {
+    public static byte[] message(DestinationKind kind, String destination, String body, long dueMs, String group) {
         byte[] properties = group.isEmpty() ? new byte[0] : groupId(group);
         NioBuffer content = NioBuffer.growable(256);
         MessageEncoder message = new MessageEncoder();
@@ -335,7 +339,7 @@ public final class WireClient implements AutoCloseable {
         return bytes;
     }
 
-    WireClient acknowledge(int session, long sequence, int consumer, long from, long to) throws IOException {
+    public WireClient acknowledge(int session, long sequence, int consumer, long from, long to) throws IOException {
         AcknowledgeEncoder frame = new AcknowledgeEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header).session(session).sequence(sequence);
         frame.rangesCount(1).next().consumer(consumer).from(from).to(to);

@@ -3,13 +3,13 @@ package io.epona.broker.admin;
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DequeueCounters;
+import io.epona.broker.flow.FlowControl;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.EffectsSchemaVersions;
@@ -67,7 +67,7 @@ final class BrokerStatusReport implements Report {
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
-    private final ProducerThrottle throttle;
+    private final FlowControl flow;
     private final BrokerCoreSettings settings;
     private final ConnectionRegistry connections;
     private final AccessControl access;
@@ -82,7 +82,7 @@ final class BrokerStatusReport implements Report {
             EpochClock clock) {
         this.state = sources.state();
         this.deliveries = sources.deliveries();
-        this.throttle = sources.throttle();
+        this.flow = sources.flow();
         this.settings = settings;
         this.access = access;
         this.connections = sources.connections();
@@ -121,7 +121,7 @@ final class BrokerStatusReport implements Report {
                 (long) connections.lostCount(),
                 (long) connections.sessionCount(),
                 (long) connections.consumerCount(),
-                (long) throttle.waitingCount() + state.destinations().targets().waitingCount(),
+                (long) flow.waitingCount(),
                 state.publisher().publishedCount(),
                 exits.acknowledged(deliveries.removal().removedCount()),
                 exits.redelivered(),
@@ -131,9 +131,9 @@ final class BrokerStatusReport implements Report {
                 nowMs - firstPreparedMs,
                 memory.used(),
                 memory.limit(),
-                throttle.heap().used(),
-                throttle.heap().limit(),
-                throttle.heap().rejectionCount(),
+                flow.throttle().heap().used(),
+                flow.throttle().heap().limit(),
+                flow.throttle().heap().rejectionCount(),
                 sockets.bufferBytes(),
                 sockets.bufferBudgetBytes(),
                 sockets.sockets(),

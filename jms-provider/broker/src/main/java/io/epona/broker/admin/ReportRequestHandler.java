@@ -6,6 +6,7 @@ import io.epona.broker.access.UserListReport;
 import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.flow.FlowControl;
 import io.epona.broker.inbound.ClientRequestHandler;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.recovery.BrokerState;
@@ -13,7 +14,6 @@ import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerConnection;
@@ -107,7 +107,7 @@ public final class ReportRequestHandler implements ClientRequestHandler {
     public record ReportSources(
             BrokerState state,
             DeliveryScheduler deliveries,
-            ProducerThrottle throttle,
+            FlowControl flow,
             ConnectionRegistry connections,
             DestinationPolicyResolver policies,
             CronScheduler timetable,

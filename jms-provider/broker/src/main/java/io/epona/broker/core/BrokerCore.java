@@ -24,9 +24,8 @@ import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.destination.DestinationPolicyResolver;
-import io.epona.broker.flow.DeliveryPriority;
-import io.epona.broker.flow.IngestRateLimit;
-import io.epona.broker.flow.TopicBackpressure;
+import io.epona.broker.flow.FlowControl;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.inbound.ClientRequestDecoder;
 import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.inbound.ConnectionAcceptor;
@@ -49,7 +48,6 @@ import io.epona.broker.retention.DestinationRetention;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerFrameEncoder;
@@ -131,7 +129,8 @@ public final class BrokerCore {
         recovery.unknownQueues().forEach(state.stores().references()::retainAll);
         this.log = new IndexedJournal(journal, policies::indexedProperties, loop);
         QueuedMessageReader reader = new QueuedMessageReader(journal, state.stores());
-        ProducerThrottle throttle = new ProducerThrottle(journal, state.stores().memory(), settings, clock);
+        ProducerThrottle throttle =
+                new ProducerThrottle(loop, journal, state.stores().memory(), settings, clock);
         MessageRemover removal = new MessageRemover(state.stores());
         DeliveryStatistics traffic = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
@@ -159,7 +158,7 @@ public final class BrokerCore {
         this.connections = new ConnectionRegistry(service);
         this.gracePeriod = new ClientResumeGracePeriod(service, connections);
         throttle.heap().setCensus(new HeapUsageCounter(state, connections));
-        this.scheduler = scheduler(throttle);
+        this.scheduler = scheduler();
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
         this.acceptor = new ConnectionAcceptor(service, connections, requests(policies));
         List<JournaledState> recorded = new ArrayList<>(state.journaledParts());
@@ -192,12 +191,12 @@ public final class BrokerCore {
         XaBranchCompleter completion = new XaBranchCompleter(
                 branches, service.space(), state.destinations(), deliveries.removal(), deliveries.redelivery());
         ReportRequestHandler.ReportSources subjects = new ReportRequestHandler.ReportSources(
-                state, deliveries, throttle, connections, policies, scheduler, log);
+                state, deliveries, service.flow(), connections, policies, scheduler, log);
         AdminRequestHandler admin =
                 new AdminRequestHandler(state, deliveries, throttle, loop, service.access(), connections, responses);
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
-                        state, deliveries, catchUp, branches, service.topicBackpressure(), responses),
+                        state, deliveries, catchUp, branches, service.flow().backpressure(), responses),
                 new QueueBrowseHandler(state, deliveries, loop, responses),
                 temporaryRequests,
                 responses,
@@ -235,10 +234,10 @@ public final class BrokerCore {
                         state.destinations(), state.publisher(), state.producers(), state.effects()));
     }
 
-    private CronScheduler scheduler(ProducerThrottle throttle) {
+    private CronScheduler scheduler() {
         return new CronScheduler(
                 loop,
-                throttle,
+                service.flow(),
                 clock,
                 new CronScheduler.CronSchedulerContext(
                         state.schedules(),
@@ -275,10 +274,7 @@ public final class BrokerCore {
                 new ResponsesAwaitingDurability(deliveries.stages()),
                 new BrokerFrameEncoder(),
                 deliveries,
-                space.throttle(),
-                new TopicBackpressure(loop),
-                new DeliveryPriority(loop),
-                new IngestRateLimit(loop),
+                new FlowControl(loop, space.throttle(), settings.limits().producerWindow()),
                 space,
                 new XaBranchAssociations(settings, space, state.branches(), loop, deliveries.redelivery()));
     }

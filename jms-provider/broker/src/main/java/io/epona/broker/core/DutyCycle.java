@@ -5,12 +5,9 @@ import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.MessageDeadlineTimer;
 import io.epona.broker.delivery.QueueOverflowEvictor;
 import io.epona.broker.delivery.SentMessageRouter;
-import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.flow.DeliveryPriority;
-import io.epona.broker.flow.TopicBackpressure;
+import io.epona.broker.flow.FlowControl;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.GroupCommitDelay;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.store.DuplicateSendDetector;
@@ -38,12 +35,9 @@ final class DutyCycle {
     private final JournalEffectWriter effects;
     private final SentMessageRouter publisher;
     private final DuplicateSendDetector producers;
-    private final DestinationRegistry destinations;
     private final ResponsesAwaitingDurability confirmations;
     private final DeliveryScheduler deliveries;
-    private final ProducerThrottle throttle;
-    private final TopicBackpressure topicBackpressure;
-    private final DeliveryPriority deliveryPriority;
+    private final FlowControl flow;
     private final BacklogIndexUpdater backlogIndexer;
     private final MessageDeadlineTimer dueMessages;
     private final QueueOverflowEvictor overflow;
@@ -63,12 +57,9 @@ final class DutyCycle {
         this.effects = service.state().effects();
         this.publisher = service.state().publisher();
         this.producers = service.state().producers();
-        this.destinations = service.state().destinations();
         this.confirmations = service.confirmations();
         this.deliveries = service.deliveries();
-        this.throttle = service.throttle();
-        this.topicBackpressure = service.topicBackpressure();
-        this.deliveryPriority = service.deliveryPriority();
+        this.flow = service.flow();
         this.backlogIndexer = backlogIndexer;
         this.dueMessages = dueMessages;
         this.overflow = overflow;
@@ -106,15 +97,9 @@ final class DutyCycle {
             deliveries.onDurable();
         }
         confirm();
-        throttle.reopen();
-        topicBackpressure.release();
-        if (destinations.targets().release()) {
+        if (backlogIndexer.run() | deliveries.dispatch() | overflow.run() | flow.release()) {
             loop.requestCycle();
         }
-        if (backlogIndexer.run() | deliveries.dispatch() | overflow.run()) {
-            loop.requestCycle();
-        }
-        deliveryPriority.release();
         forgetProducers();
         maintenance.step();
         if (!mayWait) {

@@ -213,6 +213,11 @@ public final class SentMessageRouter {
         return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
     }
 
+    /** The queues that accepted the message that was just published to this target. Valid until the next one. */
+    public List<MessageQueue> lastQueues(SendDestination target) {
+        return target.isSelective() ? selected : target.queues();
+    }
+
     /**
      * Like {@link #publish}, for consecutive messages. Runs of persistent ones share a journal record.
      *

@@ -5,13 +5,11 @@ import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationProperties;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * Blocks or rejects sends to a queue or topic that is paused or has reached a limit. Most destinations have no limits
+ * Decides whether a queue or topic accepts sends, or is paused or has reached a limit. Most destinations have no limits
  * and are not paused, so they have no gate. Event loop only.
  */
 public final class DestinationSendGate {
@@ -24,9 +22,14 @@ public final class DestinationSendGate {
     private final SendDestination target;
     private final DestinationLimits limits;
     private final DestinationProperties properties;
-    private final Queue<Runnable> waiting = new ArrayDeque<>(1);
-    /** Sends and commits that wait only until it is known whether they must be rejected. */
-    private final Queue<Runnable> undecided = new ArrayDeque<>(1);
+
+    /**
+     * The limits in force. Unconfirmed sends may overrun a blocking limit by a window, and the next send would time out
+     * before that is consumed. So the limit is raised to the overrun, and every later message lowers it again.
+     */
+    private long maxMessages;
+
+    private long maxBytes;
 
     private boolean isRetired;
 
@@ -39,6 +42,8 @@ public final class DestinationSendGate {
         this.target = target;
         this.limits = limits;
         this.properties = properties;
+        this.maxMessages = limits.maxMessages();
+        this.maxBytes = limits.maxBytes();
     }
 
     /**
@@ -49,11 +54,11 @@ public final class DestinationSendGate {
     public static DestinationSendGate firstClosed(
             Iterable<SendDestination> targets, Predicate<MessageQueue> isConsumed) {
         for (SendDestination target : targets) {
-            DestinationSendGate intake = target.sendGate();
-            if (intake != null
-                    && !intake.isOpen()
-                    && (intake.isPaused() || target.queues().stream().noneMatch(isConsumed))) {
-                return intake;
+            DestinationSendGate gate = target.sendGate();
+            if (gate != null
+                    && !gate.isOpen()
+                    && (gate.isPaused() || target.queues().stream().noneMatch(isConsumed))) {
+                return gate;
             }
         }
         return null;
@@ -65,16 +70,50 @@ public final class DestinationSendGate {
 
     /** Whether the destination accepts messages now. */
     public boolean isOpen() {
+        return isRetired || !isPaused() && firstAt(maxMessages, maxBytes) == null;
+    }
+
+    /** Whether the destination is neither paused nor at a limit. After an overrun it may be open without having room. */
+    public boolean hasRoom() {
         return isRetired || !isPaused() && fullQueue() == null;
+    }
+
+    /** Called after an unconfirmed message was accepted although the destination had no room. */
+    public void onOverrun() {
+        if (limits.atLimit() == AtLimit.BLOCK) {
+            moveLimitsToBacklog(Long.MAX_VALUE, Long.MAX_VALUE);
+        }
+    }
+
+    /** Called before messages are added. */
+    void onPublished() {
+        if (maxMessages > limits.maxMessages() || maxBytes > limits.maxBytes()) {
+            moveLimitsToBacklog(maxMessages, maxBytes);
+        }
+    }
+
+    /** Sets the limits in force to the largest backlog, within the configured limits and these ceilings. */
+    private void moveLimitsToBacklog(long messageCeiling, long byteCeiling) {
+        maxMessages = limits.maxMessages();
+        maxBytes = limits.maxBytes();
+        for (MessageQueue queue : target.queues()) {
+            maxMessages = Math.max(maxMessages, Math.min(messageCeiling, messageCount(queue)));
+            maxBytes = Math.max(maxBytes, Math.min(byteCeiling, byteCount(queue)));
+        }
     }
 
     public boolean isPaused() {
         return properties.isPausedForSenders();
     }
 
+    /** Whether sends to the closed destination are rejected, as soon as its counts are exact. */
+    public boolean mayReject() {
+        return !isPaused() && limits.atLimit() == AtLimit.REFUSE;
+    }
+
     /** Whether sends to the closed destination are rejected at once instead of blocked. */
     public boolean isRejecting() {
-        if (isPaused() || limits.atLimit() != AtLimit.REFUSE) {
+        if (!mayReject()) {
             return false;
         }
         MessageQueue full = fullQueue();
@@ -84,20 +123,24 @@ public final class DestinationSendGate {
 
     /** The first queue that has reached a limit, or may have while its index catches up; null if there is none. */
     public MessageQueue fullQueue() {
+        return firstAt(limits.maxMessages(), limits.maxBytes());
+    }
+
+    private MessageQueue firstAt(long messages, long bytes) {
         List<MessageQueue> queues = target.queues();
         for (int i = 0; i < queues.size() && limits.isAny() && !limits.isForOldest(); i++) {
-            if (limitOf(queues.get(i), 0, 0) != null) {
+            if (limitOf(queues.get(i), messages, bytes) != null) {
                 return queues.get(i);
             }
         }
         return null;
     }
 
-    /** Describes the limit that a queue has reached or is within this distance of; null if there is none. */
-    private String limitOf(MessageQueue queue, long nearMessages, long nearBytes) {
-        if (limits.maxMessages() > 0 && messageCount(queue) + nearMessages >= limits.maxMessages()) {
+    /** Names the limit for which a queue has reached the given level; null if there is none. */
+    private String limitOf(MessageQueue queue, long messages, long bytes) {
+        if (limits.maxMessages() > 0 && messageCount(queue) >= messages) {
             return "maxMessages=" + limits.maxMessages();
-        } else if (limits.maxBytes() > 0 && byteCount(queue) + nearBytes >= limits.maxBytes()) {
+        } else if (limits.maxBytes() > 0 && byteCount(queue) >= bytes) {
             return "maxBytes=" + limits.maxBytes();
         } else if (limits.maxAgeMs() > 0 && isTooOld(queue)) {
             return "maxAgeMs=" + limits.maxAgeMs();
@@ -137,7 +180,7 @@ public final class DestinationSendGate {
         }
         List<MessageQueue> queues = target.queues();
         for (int i = 0; i < queues.size() && !limits.isForOldest(); i++) {
-            if (limitOf(queues.get(i), NEAR_MESSAGES, NEAR_BYTES) != null) {
+            if (limitOf(queues.get(i), limits.maxMessages() - NEAR_MESSAGES, limits.maxBytes() - NEAR_BYTES) != null) {
                 return true;
             }
         }
@@ -153,50 +196,13 @@ public final class DestinationSendGate {
         MessageQueue full = fullQueue();
         String reached = full == null
                 ? ""
-                : " " + limitOf(full, 0, 0) + " messages=" + messageCount(full) + " bytes=" + byteCount(full);
+                : " " + limitOf(full, limits.maxMessages(), limits.maxBytes()) + " messages=" + messageCount(full)
+                        + " bytes=" + byteCount(full);
         return "destination is full: destination=" + target.uri() + reached;
-    }
-
-    /** Retries an attempt once the gate opens. The attempt must check for itself whether to wait again. */
-    public void await(Runnable attempt) {
-        waiting.add(attempt);
-        targets.onAwaited(this);
-    }
-
-    /** Like {@link #await}, but also retries the attempt once it is certain to be rejected. */
-    public void awaitDecision(Runnable attempt) {
-        (limits.atLimit() == AtLimit.REFUSE && !isPaused() ? undecided : waiting).add(attempt);
-        targets.onAwaited(this);
-    }
-
-    public void forget(Runnable attempt) {
-        waiting.remove(attempt);
-        undecided.remove(attempt);
-    }
-
-    int waitingCount() {
-        return waiting.size() + undecided.size();
-    }
-
-    /** Retries the waiting attempts in order while the gate is open. Returns whether there were any. */
-    boolean release() {
-        boolean isAny = false;
-        while (!undecided.isEmpty() && (isOpen() || isRejecting())) {
-            undecided.remove().run();
-            isAny = true;
-        }
-        while (!waiting.isEmpty() && isOpen()) {
-            waiting.remove().run();
-            isAny = true;
-        }
-        return isAny;
     }
 
     /** Opens the gate for good, because it was replaced or the destination was deleted. */
     void retire() {
         isRetired = true;
-        if (waitingCount() > 0) {
-            targets.onAwaited(this);
-        }
     }
 }

@@ -57,10 +57,13 @@ public final class SendDestination {
                 topic.number(), topic.name(), false, topic.subscriptions(), topic.admissions(), topic);
     }
 
-    /** Counts messages sent to a topic. Queues count their own. */
+    /** Called before messages are added. Counts those sent to a topic; queues count their own. */
     public void onPublished(long count) {
         if (topic != null) {
             topic.onPublished(count);
+        }
+        if (sendGate != null) {
+            sendGate.onPublished();
         }
     }
 

@@ -5,13 +5,11 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The send targets of the queues and topics that have been sent to, and the producers blocked on them. Event loop only.
+ * The send targets of the queues and topics that have been sent to. Event loop only.
  */
 public final class SendDestinationRegistry {
     private static final int MANY = 1_000;
@@ -20,7 +18,6 @@ public final class SendDestinationRegistry {
     private final EpochClock clock;
     private final SendDestinationHashTable queues = new SendDestinationHashTable();
     private final SendDestinationHashTable topics = new SendDestinationHashTable();
-    private final Set<DestinationSendGate> awaited = new LinkedHashSet<>();
     private final BacklogIndexRegistry backlogs;
     private final DeadLetterRoutes routes;
 
@@ -126,29 +123,5 @@ public final class SendDestinationRegistry {
                 target.sendGate().retire();
             }
         }
-    }
-
-    void onAwaited(DestinationSendGate intake) {
-        awaited.add(intake);
-    }
-
-    /** Resumes producers that were blocked by a limit or a pause. Returns whether there were any. */
-    public boolean release() {
-        if (awaited.isEmpty()) {
-            return false;
-        }
-        boolean isAny = false;
-        for (DestinationSendGate intake : awaited.toArray(new DestinationSendGate[0])) {
-            isAny |= intake.release();
-            if (intake.waitingCount() == 0) {
-                awaited.remove(intake);
-            }
-        }
-        return isAny;
-    }
-
-    /** The number of blocked producers. */
-    public int waitingCount() {
-        return awaited.stream().mapToInt(DestinationSendGate::waitingCount).sum();
     }
 }

@@ -291,9 +291,14 @@ public final class MessageQueue {
         return !isCaughtUp && messageCount > lockedCount() + delayedCount;
     }
 
-    /** A counter that advances as added messages are delivered or removed, and goes back when they are requeued. */
-    public long dispatchedCount() {
-        return addedCount - messageCount + lockedCount();
+    /** A counter that advances as messages are removed. */
+    public long removedCount() {
+        return addedCount - messageCount;
+    }
+
+    /** The average encoded size of the messages; 0 if there are none. */
+    public long averageLength() {
+        return messageCount == 0 ? 0 : byteCount / messageCount;
     }
 
     /**

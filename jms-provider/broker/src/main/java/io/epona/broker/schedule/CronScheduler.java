@@ -5,10 +5,11 @@ import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.flow.FlowControl;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.BrokerGeneratedMessageEncoder;
 import io.epona.broker.store.DuplicateSendDetector;
@@ -41,6 +42,7 @@ public final class CronScheduler {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final BrokerEventLoop loop;
+    private final FlowControl flow;
     private final ProducerThrottle throttle;
     private final EpochClock clock;
     private final CronSchedulerContext state;
@@ -61,10 +63,10 @@ public final class CronScheduler {
             SentMessageRouter publisher,
             JournalEffectWriter effects) {}
 
-    public CronScheduler(
-            BrokerEventLoop loop, ProducerThrottle throttle, EpochClock clock, CronSchedulerContext state) {
+    public CronScheduler(BrokerEventLoop loop, FlowControl flow, EpochClock clock, CronSchedulerContext state) {
         this.loop = loop;
-        this.throttle = throttle;
+        this.flow = flow;
+        this.throttle = flow.throttle();
         this.clock = clock;
         this.state = state;
     }
@@ -91,7 +93,7 @@ public final class CronScheduler {
         nextMs.remove(schedule.number());
         OverdueSchedule late = overdue.remove(schedule.number());
         if (late != null && late.awaited != null) {
-            late.awaited.forget(late);
+            flow.forget(late.awaited, late);
         }
         state.schedules().remove(schedule, state.effects());
         if (state.producers().forget(schedule.number())) {
@@ -214,7 +216,7 @@ public final class CronScheduler {
         late.awaited = intake;
         late.isRefused = intake == null;
         if (intake != null) {
-            intake.await(late);
+            flow.await(intake, late);
         }
     }
 

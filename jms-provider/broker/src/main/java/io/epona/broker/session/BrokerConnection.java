@@ -224,7 +224,7 @@ public final class BrokerConnection {
         return session;
     }
 
-    /** @param sendTimeoutMs the send timeout, see {@link BlockedSendQueue#begin} */
+    /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.flow.BlockedSendQueue#begin} */
     public void openSession(long request, int number, long producerId, long sendTimeoutMs)
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);

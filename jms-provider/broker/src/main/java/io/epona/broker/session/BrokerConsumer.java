@@ -5,7 +5,7 @@ import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.flow.DeliveryPriority;
+import io.epona.broker.flow.ConsumerBackpressure;
 import io.epona.broker.queue.ConsumerDeliverySender;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.MessageReclaimResult;
@@ -31,7 +31,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private final int number;
     private final DeliveryScheduler deliveries;
     private final BrokerFrameEncoder frames;
-    private final DeliveryPriority deliveryPriority;
+    private final ConsumerBackpressure backpressure;
     private final QueueConsumer consumer;
     /** The non-durable subscription that this consumer reads; null for a queue or a durable subscription. */
     private final NonDurableSubscription subscription;
@@ -74,7 +74,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.number = number;
         this.deliveries = service.deliveries();
         this.frames = service.frames();
-        this.deliveryPriority = service.deliveryPriority();
+        this.backpressure = service.flow().backpressure();
         this.subscription = source.subscription();
         this.consumer = new QueueConsumer(source.queue(), this, source.filter());
         this.isLoaded = false;
@@ -96,7 +96,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.number = number;
         this.deliveries = source.deliveries;
         this.frames = source.frames;
-        this.deliveryPriority = source.deliveryPriority;
+        this.backpressure = source.backpressure;
         this.subscription = source.subscription;
         this.consumer = new QueueConsumer(source.queue(), this);
         this.isLoaded = true;
@@ -127,7 +127,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     void onAcknowledged(DeliveryIdRange range, long alone) {
         if (subscription != null) {
-            subscription.onAcknowledged(alone);
+            backpressure.onAcknowledged(queue(), alone);
         }
         if (connection.peer() == null) {
             return;
@@ -300,9 +300,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** @param hasWaited whether the application has recently had to wait for messages */
     public void addCredit(long messages, long bytes, boolean hasWaited) {
-        if (hasWaited) {
-            deliveryPriority.onConsumerWaited(queue(), messages, bytes);
-        }
+        backpressure.onConsumerCredit(queue(), messages, bytes, hasWaited);
         consumer.addCredit(messages, bytes);
     }
 

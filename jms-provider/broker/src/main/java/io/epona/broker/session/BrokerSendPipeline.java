@@ -5,7 +5,11 @@ import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.flow.BlockedSendQueue;
+import io.epona.broker.flow.ConsumerBackpressure;
+import io.epona.broker.flow.ProducerCredit;
+import io.epona.broker.flow.ProducerThrottle;
+import io.epona.broker.flow.SendCapacityCheck;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.EffectsSchemaVersions;
@@ -44,6 +48,7 @@ public final class BrokerSendPipeline {
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
     private final ProducerThrottle throttle;
+    private final ConsumerBackpressure backpressure;
     private final DeliveryStatistics traffic;
 
     /** The destination of the previous send, already authorized; null if there is none. */
@@ -67,6 +72,7 @@ public final class BrokerSendPipeline {
         this.effects = service.state().effects();
         this.memory = service.space().stores().memory();
         this.throttle = service.throttle();
+        this.backpressure = service.flow().backpressure();
         this.traffic = service.deliveries().statistics();
     }
 
@@ -140,6 +146,7 @@ public final class BrokerSendPipeline {
         messages.forEach(message -> credit.use(message.length()));
         if (isTransacted) {
             messages.forEach(message -> transaction.add(target, message));
+            backpressure.onAccepted(credit, target.queues(), length);
             credit.replenish(length);
         } else {
             appendAndConfirm(target, sequence, messages, length);
@@ -174,6 +181,7 @@ public final class BrokerSendPipeline {
             long last = sequence + messages.size() - 1;
             boolean areStored =
                     publisher.publishAll(target, messages, sender, new ProducerSequence(producerId, sequence), true);
+            backpressure.onAccepted(credit, publisher.lastQueues(target), length);
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, length, messages.size());
             if (!areStored) {
@@ -182,7 +190,7 @@ public final class BrokerSendPipeline {
         }
     }
 
-    /** @return the intake that the send must wait for, or null if the send was accepted or rejected */
+    /** @return the gate that the send must wait for, or null if the send was accepted or rejected */
     DestinationSendGate trySend(long sequence, boolean isTransacted, StoredMessage message) {
         if (isTransacted) {
             sendTransacted(message);
@@ -211,12 +219,12 @@ public final class BrokerSendPipeline {
 
             // 2. Admit: check the disk and the heap, then the destination's own limits.
             admission.admitConfirmed(message, target);
-            DestinationSendGate intake = target.sendGate();
-            if (intake != null && !intake.isOpen()) {
-                if (intake.isRejecting() || memory.isExhausted()) {
-                    throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(intake));
+            DestinationSendGate gate = target.sendGate();
+            if (gate != null && !gate.isOpen()) {
+                if (gate.isRejecting() || memory.isExhausted()) {
+                    throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
                 }
-                return intake;
+                return gate;
             }
 
             // 3. Append and confirm.
@@ -236,12 +244,25 @@ public final class BrokerSendPipeline {
             }
             SendDestination target = authorize(message);
             admission.admitUnconfirmed(message, target);
-            publisher.publish(target, message, sender, null, true);
+            publishUnconfirmed(target, message);
         } catch (RequestRejectedException e) {
             publisher.logRejection(sender.name(), e);
         }
+        // The warning precedes the credit, so that the client sends no more than a window without heeding it.
         requireConfirmationsNearLimit();
-        credit.replenish(message.length(), lastTarget);
+        credit.replenish(message.length());
+    }
+
+    private void publishUnconfirmed(SendDestination target, StoredMessage message) {
+        DestinationSendGate gate = target.sendGate();
+        boolean isOverLimit = gate != null && !gate.hasRoom();
+        publisher.publish(target, message, sender, null, true);
+        if (isOverLimit) {
+            gate.onOverrun();
+            backpressure.onAcceptedOverLimit(credit, gate, message.length());
+        } else {
+            backpressure.onAcceptedUnconfirmed(credit, publisher.lastQueues(target), message.length());
+        }
     }
 
     /** The commit publishes and confirms the message. A rejection marks the transaction rollback-only. */
@@ -253,6 +274,7 @@ public final class BrokerSendPipeline {
             SendDestination target = authorize(message);
             admission.admitTransacted(message, target);
             transaction.add(target, message);
+            backpressure.onAccepted(credit, target.queues(), message.length());
         } catch (RequestRejectedException e) {
             transaction.addRejected(e.code(), e.getMessage());
         }
@@ -268,12 +290,8 @@ public final class BrokerSendPipeline {
 
     /** Resolves the message's destination and checks that the client has permission to send to it. */
     private SendDestination authorize(StoredMessage message) throws RequestRejectedException {
-        SendDestination target = publisher.route(message, lastTarget, permissions);
-        if (target != lastTarget) {
-            lastTarget = target;
-            credit.setTarget(target);
-        }
-        return target;
+        lastTarget = publisher.route(message, lastTarget, permissions);
+        return lastTarget;
     }
 
     /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */

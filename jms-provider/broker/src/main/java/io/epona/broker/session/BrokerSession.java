@@ -1,6 +1,9 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.flow.BlockedSendQueue;
+import io.epona.broker.flow.ProducerCredit;
+import io.epona.broker.flow.SendCapacityCheck;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
@@ -46,8 +49,9 @@ public final class BrokerSession implements XaParticipantSession {
         this.producers = service.state().producers();
         this.branches = service.branches();
         this.transaction = new TransactionSendBuffer(service.space());
-        this.credit = new ProducerCredit(service, number, connection::write);
-        this.blocked = new BlockedSendQueue(service.loop());
+        this.credit = service.flow()
+                .newCredit(bytes -> connection.write(peer -> service.frames().producerCredit(peer, number, bytes)));
+        this.blocked = service.flow().newBlockedSendQueue();
         this.confirmer = new SessionConfirmationSender(
                 service, connection.socket(), connection.totals(), number, producerId, credit);
         this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);

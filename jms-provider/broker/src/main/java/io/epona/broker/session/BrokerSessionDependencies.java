@@ -2,13 +2,11 @@ package io.epona.broker.session;
 
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.flow.DeliveryPriority;
-import io.epona.broker.flow.IngestRateLimit;
-import io.epona.broker.flow.TopicBackpressure;
+import io.epona.broker.flow.FlowControl;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.transaction.TransactionDependencies;
 import io.epona.broker.transaction.XaBranchAssociations;
@@ -17,7 +15,6 @@ import io.epona.broker.transaction.XaBranchAssociations;
  * The broker-wide collaborators from which connections and sessions are constructed.
  *
  * @param access the current users and permissions
- * @param topicBackpressure the backpressure from topic subscribers on producers
  * @param space the storage for the sends of open transactions
  */
 public record BrokerSessionDependencies(
@@ -28,12 +25,14 @@ public record BrokerSessionDependencies(
         ResponsesAwaitingDurability confirmations,
         BrokerFrameEncoder frames,
         DeliveryScheduler deliveries,
-        ProducerThrottle throttle,
-        TopicBackpressure topicBackpressure,
-        DeliveryPriority deliveryPriority,
-        IngestRateLimit ingestRate,
+        FlowControl flow,
         TransactionDependencies space,
         XaBranchAssociations branches) {
+    /** Returns the capacity that all producers share. */
+    public ProducerThrottle throttle() {
+        return flow.throttle();
+    }
+
     /** Returns the broker's wall-clock time, in milliseconds since the epoch. */
     public long nowMs() {
         return branches.store().nowMs();

@@ -9,7 +9,7 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.flow.TopicBackpressure;
+import io.epona.broker.flow.ConsumerBackpressure;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
@@ -39,20 +39,21 @@ public final class ConsumerRequestHandler {
     private final ResponseSender responses;
     private final NonDurableSubscriptionRegistry volatileSubscriptions;
 
-    /** @param pace the backpressure with which new non-durable subscriptions register */
+    /** @param backpressure where new non-durable subscriptions register */
     public ConsumerRequestHandler(
             BrokerState state,
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             XaBranchAssociations branches,
-            TopicBackpressure pace,
+            ConsumerBackpressure backpressure,
             ResponseSender responses) {
         this.state = state;
         this.deliveries = deliveries;
         this.catchUp = catchUp;
         this.branches = branches;
         this.responses = responses;
-        volatileSubscriptions = new NonDurableSubscriptionRegistry(state.destinations(), deliveries, catchUp, pace);
+        volatileSubscriptions =
+                new NonDurableSubscriptionRegistry(state.destinations(), deliveries, catchUp, backpressure);
     }
 
     /**

@@ -2,8 +2,9 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.flow.BlockedSendQueue;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
@@ -59,7 +60,7 @@ public final class LocalTransactionCommitter {
         }
     }
 
-    /** @return the intake that the commit must wait for, or null if the commit was applied or rejected */
+    /** @return the gate that the commit must wait for, or null if the commit was applied or rejected */
     DestinationSendGate tryCommit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges) {
         transaction.chargeFanOut(!ranges.isEmpty());
         if (confirmer.isDuplicate(sequence)) {

@@ -3,7 +3,6 @@ package io.epona.broker.session;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.SubscriptionDefinition;
-import io.epona.broker.flow.TopicBackpressure;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
 import java.util.LinkedHashSet;
@@ -11,7 +10,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** A non-durable subscription, which exists as long as it has an open consumer. */
-final class NonDurableSubscription implements TopicBackpressure.Subscriber {
+final class NonDurableSubscription {
     private final SubscriptionDefinition terms;
     private final MessageQueue queue;
     private final DeliveryScheduler deliveries;
@@ -23,15 +22,6 @@ final class NonDurableSubscription implements TopicBackpressure.Subscriber {
     private LongSupplier historyEnd;
 
     private boolean isEnded;
-    /**
-     * Non-transacted acknowledgements in the current interval, its start, and the count for the previous interval; see
-     * {@link TopicBackpressure}.
-     */
-    private long taken;
-
-    private long takenSinceNs;
-    private long takenBefore;
-
     /** @param onEnd runs after the subscription has been removed from its topic */
     NonDurableSubscription(
             SubscriptionDefinition terms, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
@@ -71,22 +61,6 @@ final class NonDurableSubscription implements TopicBackpressure.Subscriber {
 
     void leave(QueueConsumer consumer) {
         members.remove(consumer);
-    }
-
-    /** Counts messages acknowledged outside transactions. */
-    void onAcknowledged(long count) {
-        taken += count;
-    }
-
-    @Override
-    public long consumedPerInterval(long nowNs, long spanNs) {
-        long passedNs = nowNs - takenSinceNs;
-        if (passedNs >= spanNs) {
-            takenBefore = (long) ((double) taken * spanNs / passedNs);
-            taken = 0;
-            takenSinceNs = nowNs;
-        }
-        return takenBefore;
     }
 
     /** Whether the subscription has ended and its queue is discarded. */

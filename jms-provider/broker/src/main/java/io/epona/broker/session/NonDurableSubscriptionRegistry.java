@@ -9,7 +9,7 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.flow.TopicBackpressure;
+import io.epona.broker.flow.ConsumerBackpressure;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -28,18 +28,18 @@ final class NonDurableSubscriptionRegistry {
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final SubscriptionCatchUpCoordinator latecomers;
-    private final TopicBackpressure pace;
+    private final ConsumerBackpressure backpressure;
     private final Map<SubscriptionKey, NonDurableSubscription> shared = new HashMap<>();
 
     NonDurableSubscriptionRegistry(
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator latecomers,
-            TopicBackpressure pace) {
+            ConsumerBackpressure backpressure) {
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.latecomers = latecomers;
-        this.pace = pace;
+        this.backpressure = backpressure;
     }
 
     /**
@@ -96,11 +96,11 @@ final class NonDurableSubscriptionRegistry {
         MessageQueue queue = destinations.newVolatileQueue(name);
         terms.topic().add(queue, admission);
         NonDurableSubscription subscription = new NonDurableSubscription(terms, queue, deliveries, () -> {
-            pace.remove(queue);
+            backpressure.removeSubscriber(queue);
             onEnd.run();
         });
         if (past == null) {
-            pace.add(queue, subscription);
+            backpressure.addSubscriber(queue);
         } else {
             // A subscription that starts with a backlog exerts no backpressure.
             subscription.startInHistory(latecomers.startCatchUp(queue, terms, past));

@@ -1,6 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.flow.BlockedSendQueue;
+import io.epona.broker.flow.ProducerCredit;
 import io.epona.broker.transaction.TransactionSendBuffer;
 
 /**

@@ -3,7 +3,7 @@ package io.epona.broker.transaction;
 import io.epona.broker.delivery.MessageStorage;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.SentMessageRouter;
-import io.epona.broker.runtime.ProducerThrottle;
+import io.epona.broker.flow.ProducerThrottle;
 
 /**
  * The storage, collaborators and limits that transactions use to buffer and publish their sends.

@@ -68,6 +68,7 @@ class DeliveryPriorityTest {
     @Test
     void shouldReleaseTheProducerWhenTheConsumerStops() throws Exception {
         run(3, 200, true);
+        run(1, 0, false);
         assertTrue(credit <= 0, "credit=" + credit);
 
         core.pass(50);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.flow.FlowControl;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageGroupKey;
@@ -13,7 +15,6 @@ import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.ProducerThrottle;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -51,6 +52,7 @@ class CronSchedulerTest {
     private Journal journal;
     private BrokerState state;
     private CronScheduler timetable;
+    private FlowControl flow;
 
     private static BrokerCoreSettings settings(DestinationSettings destinations) {
         return new BrokerCoreSettings(
@@ -99,9 +101,13 @@ class CronSchedulerTest {
                 // The test runs the tasks.
             }
         };
+        flow = new FlowControl(
+                loop,
+                new ProducerThrottle(loop, journal, state.stores().memory(), settings, () -> nowMs),
+                settings.limits().producerWindow());
         timetable = new CronScheduler(
                 loop,
-                new ProducerThrottle(journal, state.stores().memory(), settings, () -> nowMs),
+                flow,
                 () -> nowMs,
                 new CronScheduler.CronSchedulerContext(
                         state.schedules(),
@@ -130,7 +136,7 @@ class CronSchedulerTest {
         List<Runnable> due = List.copyOf(scheduled);
         scheduled.clear();
         due.forEach(Runnable::run);
-        state.destinations().targets().release();
+        flow.release();
     }
 
     private void set(Map<String, String> properties) throws Exception {

@@ -1,16 +1,21 @@
-package io.epona.broker.runtime;
+package io.epona.broker.flow;
 
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Withholds credit from producers while the journal or the message memory is saturated, and rejects messages that do
- * not fit on disk.
+ * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or the
+ * ingest rate is exceeded, and rejects messages that do not fit on disk. Event loop only.
  */
 public final class ProducerThrottle {
     /** The size of a record beyond its message: a fixed part, and a part per queue. */
@@ -23,20 +28,36 @@ public final class ProducerThrottle {
      */
     private static final int BACKGROUND_LIMIT = 512 * 1024;
 
+    /** How many messages may be ahead of the ingest rate; a restart or failover takes longer than they are ahead. */
+    private static final long BURST = 100_000;
+
     /** A producer that waits for credit. */
     public interface Waiter {
         /** Called when there is room again. */
         void grantCredit();
     }
 
+    private final BrokerEventLoop loop;
     private final Journal journal;
     private final InMemoryMessageStore memory;
     private final boolean canSpill;
     private final HeapBudget heap;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
+    /** The messages beyond the ingest rate at the time {@link #excessUs}, plus those since. */
+    private long excess;
+
+    private long excessUs;
+    private boolean isReopenScheduled;
+
     public ProducerThrottle(
-            Journal journal, InMemoryMessageStore memory, BrokerCoreSettings settings, EpochClock clock) {
+            BrokerEventLoop loop,
+            Journal journal,
+            InMemoryMessageStore memory,
+            BrokerCoreSettings settings,
+            EpochClock clock) {
+        this.loop = loop;
+        this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
         this.journal = journal;
         this.memory = memory;
         this.canSpill = settings.isDurable();
@@ -57,7 +78,28 @@ public final class ProducerThrottle {
     }
 
     private boolean isClosed() {
-        return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull());
+        return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull()) || isRateExceeded();
+    }
+
+    /** Counts a message that a client has sent. */
+    void onMessage() {
+        excess++;
+    }
+
+    /**
+     * Whether more than a million messages arrive per second. A message number is its arrival time in microseconds, so the
+     * numbers would run ahead of the clock, and a restart could reuse those of lost messages.
+     */
+    private boolean isRateExceeded() {
+        long nowUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
+        excess = Math.max(0, excess - (nowUs - excessUs));
+        excessUs = nowUs;
+        if (excess > BURST && !isReopenScheduled) {
+            // A duty cycle follows every timer.
+            isReopenScheduled = true;
+            loop.schedule(TimeUnit.MICROSECONDS.toMillis(excess - BURST) + 1, () -> isReopenScheduled = false);
+        }
+        return excess > BURST;
     }
 
     /** Whether the write backlog is large enough for background work to pause briefly. */
@@ -98,7 +140,7 @@ public final class ProducerThrottle {
     }
 
     /** Grants credit to the waiting producers if there is room again. */
-    public void reopen() {
+    void reopen() {
         if (!waiting.isEmpty() && !isClosed()) {
             for (Waiter waiter : waiting) {
                 waiter.grantCredit();
@@ -108,7 +150,7 @@ public final class ProducerThrottle {
     }
 
     /** Returns the number of producers waiting for credit. */
-    public int waitingCount() {
+    int waitingCount() {
         return waiting.size();
     }
 

@@ -4,21 +4,38 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.store.InMemoryMessageStore;
+import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.VolatileJournal;
+import io.epona.protocol.Durability;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class IngestRateLimitTest implements BrokerEventLoop, CreditedProducer {
-    private final IngestRateLimit limit = new IngestRateLimit(this);
+class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, ProducerThrottle.Waiter {
+    private static final BrokerCoreSettings SETTINGS = new BrokerCoreSettings(
+            Limits.defaults(),
+            BrokerCoreSettings.DEFAULT_GRACE_MS,
+            false,
+            Durability.MEMORY,
+            DestinationSettings.DEFAULT,
+            Users.none(),
+            BrokerCoreSettings.XaSettings.DEFAULT);
 
     private long nowMs;
     private long dueMs;
     private Runnable timer;
     private int grantCount;
+    private final ProducerThrottle throttle =
+            new ProducerThrottle(this, new VolatileJournal(this), new InMemoryMessageStore(1), SETTINGS, () -> nowMs);
 
     private void send(int count) {
         for (int i = 0; i < count; i++) {
-            limit.onMessage();
+            throttle.onMessage();
         }
     }
 
@@ -26,19 +43,20 @@ class IngestRateLimitTest implements BrokerEventLoop, CreditedProducer {
     void shouldAllowAMillionPerSecondAndABurst() {
         nowMs = 1_000;
         send(1_100_000);
-        assertFalse(limit.mustWait(this));
+        assertFalse(throttle.mustWait(this));
 
         send(1);
-        assertTrue(limit.mustWait(this));
+        assertTrue(throttle.mustWait(this));
     }
 
     @Test
     void shouldKeepAFasterProducerAtTheRate() {
         for (int round = 0; round < 1_000; round++) {
             send(10_000);
-            if (limit.mustWait(this)) {
+            if (throttle.mustWait(this)) {
                 nowMs = dueMs;
                 timer.run();
+                throttle.reopen();
             }
         }
 
@@ -64,17 +82,17 @@ class IngestRateLimitTest implements BrokerEventLoop, CreditedProducer {
     }
 
     @Override
-    public void limit(long bytes, long nowNs) {
-        throw new AssertionError("window is limited");
+    public void onDurable(long position) {
+        // Nothing is appended.
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        throw new AssertionError(cause);
     }
 
     @Override
     public void grantCredit() {
-        throw new AssertionError("all credit is granted at once");
-    }
-
-    @Override
-    public void grantIncrement() {
         grantCount++;
     }
 }
