@@ -58,19 +58,27 @@ final class JmsMessageSender {
                     ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
         }
         DestinationValidator.requireSendable(destination);
+        if (listener != null) {
+            completions.awaitRoom(sender.timeoutMs(), destination.name());
+        }
         long sequence;
         lock.lock();
         try {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
             setHeaders(own, destination, options);
-            sequence = sender.send(encode(own), options.isPersistent(), listener == null, destination);
+            EncodedMessageSlice encoded = encode(own);
+            EncodedMessageSlice sent = sender.isCompressing() ? encoded.compressed() : encoded;
+            sequence = sender.send(sent, options.isPersistent(), listener == null, destination);
             if (own != message) {
                 ForeignMessageCopier.copySendHeaders(own, message);
             }
             if (listener != null) {
-                completions.add(new AsyncSend(sequence, message, listener, sender, producer));
+                completions.add(new AsyncSend(sequence, message, encoded.length(), listener, sender, producer));
             }
         } finally {
+            if (buffer.capacity() > KEPT_LENGTH) {
+                buffer = NioBuffer.growable(INITIAL_LENGTH);
+            }
             lock.unlock();
         }
         if (listener == null && sequence != 0) {
@@ -95,11 +103,7 @@ final class JmsMessageSender {
     }
 
     private EncodedMessageSlice encode(EponaMessage message) throws JMSException {
-        if (buffer.capacity() > KEPT_LENGTH) {
-            buffer = NioBuffer.growable(INITIAL_LENGTH);
-        }
         int length = encoder.encode(message, buffer, 0);
-        EncodedMessageSlice encoded = new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
-        return sender.isCompressing() ? encoded.compressed() : encoded;
+        return new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
     }
 }

@@ -9,6 +9,7 @@ import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.UnpreparedXaWork;
+import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 
 /**
@@ -26,6 +27,7 @@ public final class ClientSessionSender {
     private final UnpreparedXaWork branchWork;
     private final boolean isTransacted;
     private final boolean isCompressing;
+    private final int timeoutMs;
 
     ClientSessionSender(
             ClientSessionContext context,
@@ -44,6 +46,12 @@ public final class ClientSessionSender {
         this.branchWork = branches.work();
         this.isTransacted = transactions.isTransacted();
         this.isCompressing = context.uri().isCompressing();
+        this.timeoutMs = context.uri().option(UriOption.SEND_TIMEOUT_MS);
+    }
+
+    /** How long a send may block under backpressure; 0 for no limit. */
+    public int timeoutMs() {
+        return timeoutMs;
     }
 
     /** Whether the URI asks for compression and the broker accepts it. */

@@ -10,10 +10,12 @@ import jakarta.jms.MessageProducer;
  * An asynchronous send whose outcome is to be reported to a completion listener.
  *
  * @param sequence 0 if the send needs no confirmation
+ * @param length of the encoded message, uncompressed
  */
 public record AsyncSend(
         long sequence,
         Message message,
+        int length,
         CompletionListener listener,
         ClientSessionSender sender,
         MessageProducer producer) {

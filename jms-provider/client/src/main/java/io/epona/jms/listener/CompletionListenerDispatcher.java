@@ -17,6 +17,7 @@ public final class CompletionListenerDispatcher {
     private final ClientSessionLock monitor;
     private final SerialListenerInvoker caller;
     private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
+    private final CompletionBacklog backlog;
     private long addedCount;
     /** The first so many sends are reported at once, even if their outcome is unknown. */
     private long givenUpCount;
@@ -26,12 +27,24 @@ public final class CompletionListenerDispatcher {
     public CompletionListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads) {
         this.monitor = monitor;
         caller = new SerialListenerInvoker(monitor, threads, this::next);
+        backlog = new CompletionBacklog(monitor, threads, caller::thread);
+    }
+
+    /**
+     * Blocks while too many asynchronous sends await their listeners. A listener that would wait for itself, directly or
+     * through the listeners of other sessions, does not block. The caller must hold no lock that a listener needs.
+     *
+     * @param timeoutMs 0 for no limit
+     */
+    public void awaitRoom(int timeoutMs, String destination) throws JMSException {
+        backlog.awaitRoom(timeoutMs, destination);
     }
 
     public void add(AsyncSend completion) {
         monitor.lock();
         try {
             unreported.add(completion);
+            backlog.add(completion);
             addedCount++;
             if (unreported.size() == 1) {
                 // A later send becomes reportable only with the first.
@@ -62,10 +75,11 @@ public final class CompletionListenerDispatcher {
             if (!isReady && !isGivenUp() || run != null && !run.accepts(first)) {
                 break;
             }
-            run = run == null ? new CompletionRun(first.producer()) : run;
+            run = run == null ? new CompletionRun(first.producer(), backlog) : run;
             run.add(unreported.poll(), isReady ? first.takeRejection() : unknown());
         }
         running = run;
+        backlog.onListenerStarted();
         return run;
     }
 

@@ -15,13 +15,15 @@ final class CompletionRun implements ListenerInvocation {
     private static final int LIMIT = 128;
 
     private final MessageProducer producer;
+    private final CompletionBacklog backlog;
     private final List<AsyncSend> sends = new ArrayList<>();
 
     /** The failure of the last send; null if it succeeded. The sends before it have succeeded. */
     private JMSException failure;
 
-    CompletionRun(MessageProducer producer) {
+    CompletionRun(MessageProducer producer, CompletionBacklog backlog) {
         this.producer = producer;
+        this.backlog = backlog;
     }
 
     MessageProducer producer() {
@@ -45,7 +47,9 @@ final class CompletionRun implements ListenerInvocation {
     @Override
     public void run() {
         for (int i = 0; i < sends.size(); i++) {
-            report(sends.get(i), i == sends.size() - 1 ? failure : null);
+            AsyncSend send = sends.set(i, null);
+            report(send, i == sends.size() - 1 ? failure : null);
+            backlog.remove(send);
         }
     }
 

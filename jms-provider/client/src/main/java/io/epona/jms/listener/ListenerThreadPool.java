@@ -36,7 +36,7 @@ public final class ListenerThreadPool {
     private boolean isWorkerWaking;
 
     private final Set<Thread> threads = new HashSet<>();
-    /** The wait-for graph: each closing thread, and the listener thread that it waits for. */
+    /** The wait-for graph: each thread that closes or sends, and the listener thread that it waits for. */
     private final Map<Thread, Thread> waits = new ConcurrentHashMap<>();
     /** How many connections are open. */
     private int userCount;

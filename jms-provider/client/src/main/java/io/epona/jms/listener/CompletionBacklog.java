@@ -1,0 +1,106 @@
+package io.epona.jms.listener;
+
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import java.util.function.Supplier;
+
+/**
+ * Bounds the memory of a session's asynchronous sends, whose messages are held until their completion listeners have
+ * returned. The broker's credit does not bound it, because credit returns however slow the listeners are.
+ */
+final class CompletionBacklog {
+    /** Several times the broker's default credit, so that only the listeners' lag reaches it. */
+    private static final long LIMIT = 16 * 1024 * 1024;
+
+    /** The objects around a message's encoded bytes. */
+    private static final int SEND_OVERHEAD = 256;
+
+    private final ClientSessionLock monitor;
+    private final ListenerThreadPool threads;
+    private final Supplier<Thread> listenerThread;
+
+    /** Guarded by the monitor. */
+    private long addedBytes;
+
+    /** Written without the lock by the running listener's thread, of which there is one at a time. */
+    private volatile long reportedBytes;
+
+    /** Written with the lock. Senders read it without, and so do not take the lock while there is room. */
+    private volatile boolean isFull;
+
+    /** @param listenerThread supplies the thread of the running listener, with the lock held; null if there is none */
+    CompletionBacklog(ClientSessionLock monitor, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
+        this.monitor = monitor;
+        this.threads = threads;
+        this.listenerThread = listenerThread;
+    }
+
+    /** Lock held. */
+    void add(AsyncSend send) {
+        assert monitor.isHeld();
+        addedBytes += SEND_OVERHEAD + send.length();
+        if (addedBytes - reportedBytes >= LIMIT) {
+            // Set before the second read: a listener that reports meanwhile either sees the flag or is seen here.
+            isFull = true;
+            update();
+        }
+    }
+
+    /** Called without the lock when the listener of a send has returned. */
+    void remove(AsyncSend send) {
+        reportedBytes += SEND_OVERHEAD + send.length();
+        if (isFull) {
+            monitor.lock();
+            try {
+                update();
+            } finally {
+                monitor.unlock();
+            }
+        }
+    }
+
+    private void update() {
+        if (addedBytes - reportedBytes < LIMIT) {
+            isFull = false;
+            monitor.signalResponse();
+        }
+    }
+
+    /** Has blocked senders check the new listener thread for a deadlock. Lock held. */
+    void onListenerStarted() {
+        if (isFull) {
+            monitor.signalResponse();
+        }
+    }
+
+    /** See {@link CompletionListenerDispatcher#awaitRoom}. */
+    void awaitRoom(int timeoutMs, String destination) throws JMSException {
+        if (!isFull) {
+            return;
+        }
+        monitor.lock();
+        try {
+            monitor.await(
+                    () -> !isFull || wouldDeadlock(),
+                    new ClientSessionLock.Wait(
+                            timeoutMs,
+                            ErrorCode.SEND_TIMED_OUT,
+                            null,
+                            () -> "earlier sends await their completion listeners: destination=" + destination
+                                    + " limit=" + LIMIT));
+        } finally {
+            threads.endWait();
+            monitor.unlock();
+        }
+    }
+
+    private boolean wouldDeadlock() {
+        Thread listener = listenerThread.get();
+        if (listener == null) {
+            threads.endWait();
+            return false;
+        }
+        return threads.wouldDeadlock(listener);
+    }
+}
