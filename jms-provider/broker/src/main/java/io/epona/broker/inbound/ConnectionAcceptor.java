@@ -1,7 +1,8 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.protocol.ErrorCode;
@@ -15,6 +16,9 @@ import java.util.Set;
  * loop only.
  */
 public final class ConnectionAcceptor {
+    /** How many handshakes may be pending even if the heap budget is exhausted. */
+    private static final int GUARANTEED_HANDSHAKES = 1024;
+
     private final BrokerSessionDependencies service;
     private final ConnectionRegistry connections;
     private final ClientRequestDecoder requests;
@@ -55,18 +59,31 @@ public final class ConnectionAcceptor {
         return runId;
     }
 
-    /** Accepts a socket and returns the handler for its frames. */
+    /**
+     * Accepts a socket and returns the handler for its frames. If there is no room, the oldest handshake is closed, so
+     * that idle sockets cannot lock clients out.
+     */
     public ClientSocketHandler accept(ClientSocket peer) {
-        if (halfOpen.size() >= BrokerCoreSettings.MAX_HALF_OPEN) {
+        if (!hasRoom()) {
             halfOpen.iterator()
                     .next()
                     .fail(
                             ErrorCode.TOO_MANY_CONNECTIONS,
-                            "too many connections without a Hello: limit=" + BrokerCoreSettings.MAX_HALF_OPEN);
+                            "too many connections without a Hello: limit=" + halfOpen.size());
         }
         ClientSocketHandler handler = new ClientSocketHandler(this, peer);
         halfOpen.add(handler);
         return handler;
+    }
+
+    /**
+     * After a restart all clients return at once, and closing handshakes for newer ones would let none complete. So they
+     * may use the free part of the heap budget, as their connections will.
+     */
+    private boolean hasRoom() {
+        HeapBudget heap = service.throttle().heap();
+        return halfOpen.size() < GUARANTEED_HANDSHAKES
+                || (halfOpen.size() + 1L) * ObjectSizeEstimates.CONNECTION <= heap.limit() - heap.used();
     }
 
     /** Stops counting a socket as half-open, because its handshake completed or it closed. */

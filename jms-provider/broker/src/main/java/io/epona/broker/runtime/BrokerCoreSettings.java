@@ -42,9 +42,6 @@ public record BrokerCoreSettings(
      */
     public static final int CLUSTER_HEARTBEAT_MS = 1_000;
 
-    /** The maximum number of sockets that have not completed the handshake. Beyond it the oldest is closed. */
-    public static final int MAX_HALF_OPEN = 1024;
-
     /** The maximum number of sessions, and of consumers, per connection. */
     public static final int MAX_PER_CONNECTION = 10_000;
 

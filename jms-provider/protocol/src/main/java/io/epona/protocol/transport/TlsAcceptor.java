@@ -1,6 +1,7 @@
 package io.epona.protocol.transport;
 
-import java.util.concurrent.LinkedBlockingQueue;
+import io.epona.shaded.io.netty.channel.Channel;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,16 @@ public final class TlsAcceptor implements AutoCloseable {
     private final SSLContext context;
     private final ThreadPoolExecutor threads;
 
+    /** Last in, first out: under overload the oldest handshakes are about to time out, and work on them is wasted. */
+    private static final class TaskStack extends LinkedBlockingDeque<Runnable> {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public boolean offer(Runnable task) {
+            return offerFirst(task);
+        }
+    }
+
     /** @param threadName of its daemon threads */
     public TlsAcceptor(SSLContext context, String threadName) {
         this.context = context;
@@ -25,7 +36,7 @@ public final class TlsAcceptor implements AutoCloseable {
                 count,
                 IDLE_S,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
+                new TaskStack(),
                 task -> SharedDaemonThreadFactory.newThread(task, threadName));
         threads.allowCoreThreadTimeOut(true);
     }
@@ -34,10 +45,14 @@ public final class TlsAcceptor implements AutoCloseable {
         return context;
     }
 
-    /** Runs a task on one of the threads, unless the acceptor is closed. */
-    void execute(Runnable task) {
+    /** Runs a task on one of the threads, unless the acceptor or the socket is closed by then. */
+    void execute(Channel socket, Runnable task) {
         try {
-            threads.execute(task);
+            threads.execute(() -> {
+                if (socket.isOpen()) {
+                    task.run();
+                }
+            });
         } catch (RejectedExecutionException e) {
             // The port is being closed, and all of its connections with it.
         }

@@ -32,7 +32,7 @@ final class TlsDetector extends ByteToMessageDecoder {
         } else if (in.readableBytes() >= TlsRecordRecognizer.MARK_LENGTH) {
             isDecided = true;
             if (TlsRecordRecognizer.isClientHello(in.getUnsignedMediumLE(in.readerIndex()))) {
-                acceptor.execute(() -> makeEngine(context));
+                acceptor.execute(context.channel(), () -> makeEngine(context));
             } else {
                 socket.reject(ErrorCode.TLS_FAILED, "this port speaks TLS: connect with epona+tls://");
             }
@@ -46,7 +46,7 @@ final class TlsDetector extends ByteToMessageDecoder {
 
     private void open(ChannelHandlerContext context, SSLEngine engine) {
         if (!context.isRemoved()) {
-            SslHandler tls = new SslHandler(engine, acceptor::execute);
+            SslHandler tls = new SslHandler(engine, task -> acceptor.execute(context.channel(), task));
             tls.setHandshakeTimeoutMillis(Protocol.HANDSHAKE_TIMEOUT_MS);
             socket.secure(tls);
             // The buffered bytes pass on to the new handler.
