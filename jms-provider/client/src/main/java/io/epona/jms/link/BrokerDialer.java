@@ -29,13 +29,16 @@ import javax.net.ssl.SSLException;
 
 /**
  * Tries the {@linkplain BrokerAddressRotation addresses of a URI} in turn. An attempt lasts until the owner reports its success
- * or failure. Event loop only.
+ * or failure. Its timeout does not run while it {@linkplain DialLimiter queues} for a broker that answers others. Event loop
+ * only.
  */
 final class BrokerDialer {
     private final EponaUri uri;
     private final EventLoop loop;
     private final ClientPlatform platform;
     private final SharedClientSocketPool sockets;
+    private final DialLimiter dials;
+    private final SharedDnsLookups lookups;
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<ClientErrorCodeAndText> onRoundFailed;
     private final int timeoutMs;
@@ -58,7 +61,13 @@ final class BrokerDialer {
     /** Whether the current attempt uses an existing shared socket. */
     private boolean isOnSharedSocket;
 
+    /** The timeout of the current attempt, or the delay before a round. */
     private ScheduledFuture<?> timer;
+
+    /** Null unless the current attempt is queued or is dialing an address. */
+    private DialLimiter.Ticket ticket;
+
+    private long queuedNs;
 
     /**
      * @param onConnected creates the listener for a connected link
@@ -73,6 +82,8 @@ final class BrokerDialer {
         this.loop = lease.loop();
         this.platform = lease.platform();
         this.sockets = lease.sockets();
+        this.dials = lease.dials();
+        this.lookups = lease.lookups();
         this.onConnected = onConnected;
         this.onRoundFailed = onRoundFailed;
         this.timeoutMs = uri.option(UriOption.CONNECT_TIMEOUT_MS);
@@ -84,31 +95,71 @@ final class BrokerDialer {
         next();
     }
 
+    /** Starts a round after a delay, unless {@link #stop} comes first. */
+    void startRoundAfter(long delayMs) {
+        stop();
+        timer = loop.schedule(this::startRound, delayMs, TimeUnit.MILLISECONDS);
+    }
+
     /** Treats the existing link as the current attempt; if it fails, a full round follows. */
     void allowRound() {
         reasons.clear();
         code = ErrorCode.CONNECT_FAILED;
         isRejected = false;
         targets.startRound();
-        startTimer();
+        startAttempt();
     }
 
-    private void startTimer() {
+    private void startAttempt() {
         stop();
-        int current = attempt;
-        timer = loop.schedule(
-                () -> failed(current, unreachable("no response within connectTimeoutMs=" + timeoutMs), false),
-                timeoutMs,
-                TimeUnit.MILLISECONDS);
+        restartTimer();
+    }
+
+    private void restartTimer() {
+        cancelTimer();
+        timer = loop.schedule(this::onTimeout, timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    private void onTimeout() {
+        if (ticket != null && ticket.isQueued() && ticket.takeProgress()) {
+            restartTimer();
+        } else {
+            endTicket(DialLimiter.Outcome.TIMED_OUT);
+            failed(attempt, unreachable("no response within connectTimeoutMs=" + timeoutMs), false);
+        }
+    }
+
+    /** Ends the current attempt, which has reached a broker. */
+    void onSucceeded() {
+        endTicket(DialLimiter.Outcome.CONNECTED);
+        stop();
     }
 
     /** Ends the current attempt, whatever its outcome. */
     void stop() {
         attempt++;
-        if (timer != null) {
-            timer.cancel(false);
-            timer = null;
+        cancelTimer();
+        endTicket(DialLimiter.Outcome.FAILED);
+    }
+
+    private void endTicket(DialLimiter.Outcome outcome) {
+        if (ticket != null) {
+            queuedNs += ticket.queuedNs();
+            ticket.end(outcome);
+            ticket = null;
         }
+    }
+
+    /** How long all attempts so far have queued behind others that connected. */
+    long queuedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(queuedNs + (ticket == null ? 0 : ticket.queuedNs()));
     }
 
     /** Fails the current attempt and continues with the next address, or ends the round. */
@@ -135,8 +186,8 @@ final class BrokerDialer {
             stop();
             if (isOnSharedSocket) {
                 // The shared socket may just have closed, which says nothing about the broker.
-                startTimer();
-                dial(attempt);
+                startAttempt();
+                enqueue(attempt, false);
             } else {
                 reasons.add(target + " (" + reason.text() + ")");
                 boolean isRejection =
@@ -155,7 +206,7 @@ final class BrokerDialer {
             onRoundFailed.accept(new ClientErrorCodeAndText(code, String.join(", ", reasons)));
             return;
         }
-        startTimer();
+        startAttempt();
         int current = attempt;
         if (targets.hasAddress()) {
             connect(current);
@@ -168,9 +219,7 @@ final class BrokerDialer {
         } else {
             Host host = targets.host();
             target = host.name() + ":" + host.port();
-            // A DNS lookup can block, which would stall all connections of the process.
-            CompletableFuture.supplyAsync(() -> BrokerAddressRotation.resolve(host), this::resolve)
-                    .thenAcceptAsync(addresses -> onResolved(current, addresses), loop);
+            lookups.resolve(host, addresses -> onResolved(current, addresses));
         }
     }
 
@@ -200,24 +249,43 @@ final class BrokerDialer {
                 uri.tls(),
                 uri.tls() == null ? null : targets.host().name());
         target = targets.describe();
-        isOnSharedSocket = sockets.open(
-                socketKey,
-                uri.option(UriOption.CONNECTIONS_PER_SOCKET),
-                endpoint(current).listeners());
+        enqueue(current, true);
+    }
+
+    private void enqueue(int current, boolean mayShare) {
+        isOnSharedSocket = false;
+        ticket = dials.enter(socketKey, timeoutMs, () -> onTurn(current, mayShare));
+        if (!ticket.isQueued()) {
+            open(current, mayShare);
+        }
+    }
+
+    private void onTurn(int current, boolean mayShare) {
+        if (current == attempt) {
+            if (ticket.takeProgress()) {
+                restartTimer();
+            }
+            open(current, mayShare);
+        }
+    }
+
+    private void open(int current, boolean mayShare) {
+        int limit = uri.option(UriOption.CONNECTIONS_PER_SOCKET);
+        isOnSharedSocket =
+                mayShare && sockets.open(socketKey, limit, endpoint(current).listeners());
         if (!isOnSharedSocket) {
             dial(current);
         }
     }
 
     private void dial(int current) {
-        isOnSharedSocket = false;
         if (socketKey.tls() == null) {
             platform.connect(socketKey.address(), timeoutMs, endpoint(current))
                     .addListener(future -> onOutcome(current, future.cause()));
         } else {
             SharedClientSocketPool.SocketKey wanted = socketKey;
-            // Reading certificate files can block too.
-            CompletableFuture.supplyAsync(() -> engine(wanted), this::resolve)
+            // Reading certificate files can block.
+            CompletableFuture.supplyAsync(() -> engine(wanted), task -> platform.offload(task, "epona-client-tls"))
                     .whenCompleteAsync((engine, failure) -> dialSecurely(current, engine, failure), loop);
         }
     }
@@ -283,9 +351,5 @@ final class BrokerDialer {
             return new DiscardingFrameListener();
         }
         return onConnected.apply(link);
-    }
-
-    private void resolve(Runnable lookUp) {
-        platform.offload(lookUp, "epona-client-resolver");
     }
 }

@@ -17,6 +17,7 @@ import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -171,7 +172,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         if (state == ClientConnectionState.LOST || isHandshakeRequested) {
             sendHello();
         } else {
-            dialer.stop();
+            dialer.onSucceeded();
             moveTo(ClientConnectionState.IDLE);
             waiting.complete(null);
         }
@@ -197,7 +198,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
                             + Protocol.MIN_VERSION + "-" + Protocol.VERSION));
             return;
         }
-        dialer.stop();
+        dialer.onSucceeded();
         protocolVersion = welcome.protocolVersion();
         checksSends = welcome.checksSends() == 1;
         dialer.share(from.link());
@@ -341,7 +342,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             if (state == ClientConnectionState.GREETING) {
                 moveTo(ClientConnectionState.DIALING);
             }
-            loop.schedule(this::dialAgain, initialBackoff.nextDelayMs(), TimeUnit.MILLISECONDS);
+            dialer.startRoundAfter(initialBackoff.nextDelayMs());
         } else {
             moveTo(ClientConnectionState.NEW);
             // A rejection names its own remedy.
@@ -351,12 +352,6 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
                     waiting,
                     new ClientErrorCodeAndText(
                             reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
-        }
-    }
-
-    private void dialAgain() {
-        if (state == ClientConnectionState.DIALING) {
-            dialer.startRound();
         }
     }
 
@@ -408,7 +403,8 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             closed.complete(null);
         } else {
             // A broker that does not read must not block the close.
-            loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            Future<?> timer = loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            closed.thenRun(() -> timer.cancel(false));
             endReader();
         }
     }

@@ -209,6 +209,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 isConfirmed = acknowledgements.awaitConfirmed(limit);
                 endAtBroker(limit, isConnectionClosing);
             }
+            acknowledgements.close();
             monitor.close(CLOSED);
         } finally {
             monitor.unlock();

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Schedules reconnect attempts: the first at once, then rounds with growing backoff, until the resume timeout, which
- * counts from the loss of the connection. Event loop only.
+ * counts from the loss of the connection, without the time spent queueing behind connections that succeed. Event loop only.
  */
 final class ReconnectScheduler {
     /**
@@ -26,6 +26,7 @@ final class ReconnectScheduler {
     private final long timeoutMs;
     private final ReconnectBackoff backoff;
     private long lostAtNs;
+    private long queuedBeforeMs;
     private boolean isLost;
     private String lastReason = "";
     private ScheduledFuture<?> nextRound;
@@ -47,6 +48,7 @@ final class ReconnectScheduler {
         if (!isLost) {
             isLost = true;
             lostAtNs = loop.nowNs();
+            queuedBeforeMs = dialer.queuedMs();
             startDeadline();
             dialer.startRound();
         } else {
@@ -78,14 +80,23 @@ final class ReconnectScheduler {
 
     private void startDeadline() {
         if (timeoutMs > 0) {
-            long remainingMs = Math.max(0, timeoutMs - lostForMs());
-            deadline = loop.schedule(this::giveUp, remainingMs, TimeUnit.MILLISECONDS);
+            deadline = loop.schedule(this::onDeadline, Math.max(0, remainingMs()), TimeUnit.MILLISECONDS);
         }
     }
 
-    private void giveUp() {
-        stop();
-        onGivenUp.accept(lastReason);
+    private long remainingMs() {
+        return timeoutMs + dialer.queuedMs() - queuedBeforeMs - lostForMs();
+    }
+
+    private void onDeadline() {
+        long remainingMs = remainingMs();
+        if (remainingMs > 0) {
+            // The remaining time stands still in the queue, and may be tiny.
+            deadline = loop.schedule(this::onDeadline, Math.max(QUICK_MS, remainingMs), TimeUnit.MILLISECONDS);
+        } else {
+            stop();
+            onGivenUp.accept(lastReason);
+        }
     }
 
     /** The handshake has succeeded: the deadline is suspended while the link lasts. */

@@ -12,12 +12,16 @@ final class SharedClientEventLoop {
     private final ClassLoaderLeakWorkaround traces = new ClassLoaderLeakWorkaround();
 
     private final ClientPlatform platform;
-    private ClientLoop loop;
-    private SharedClientSocketPool sockets;
+    private Lease lease;
     private int userCount;
 
     /** The shared resources that a connection uses until it releases them. */
-    record Lease(ClientLoop loop, SharedClientSocketPool sockets, ClientPlatform platform) {}
+    record Lease(
+            ClientLoop loop,
+            SharedClientSocketPool sockets,
+            DialLimiter dials,
+            SharedDnsLookups lookups,
+            ClientPlatform platform) {}
 
     SharedClientEventLoop(ClientPlatform platform) {
         this.platform = platform;
@@ -25,10 +29,15 @@ final class SharedClientEventLoop {
 
     synchronized Lease acquire() {
         if (userCount++ == 0) {
-            loop = platform.newLoop();
-            sockets = new SharedClientSocketPool();
+            ClientLoop loop = platform.newLoop();
+            lease = new Lease(
+                    loop,
+                    new SharedClientSocketPool(),
+                    new DialLimiter(loop),
+                    new SharedDnsLookups(loop, platform),
+                    platform);
         }
-        return new Lease(loop, sockets, platform);
+        return lease;
     }
 
     /**
@@ -54,9 +63,8 @@ final class SharedClientEventLoop {
         if (--userCount > 0) {
             return null;
         }
-        ClientLoop unused = loop;
-        loop = null;
-        sockets = null;
+        ClientLoop unused = lease.loop();
+        lease = null;
         return unused;
     }
 }

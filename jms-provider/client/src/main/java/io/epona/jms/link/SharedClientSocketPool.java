@@ -4,10 +4,10 @@ import io.epona.protocol.tls.ClientTls;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -15,7 +15,13 @@ import java.util.function.Function;
  * then take one write and one read. Event loop only.
  */
 final class SharedClientSocketPool {
-    private final Map<SocketKey, Deque<FrameLink>> links = new HashMap<>();
+    /** Each endpoint's links by their numbers, which ascend in the order of registration. */
+    private final Map<SocketKey, NavigableMap<Long, FrameLink>> links = new HashMap<>();
+
+    private final Map<FrameLink, Registration> registrations = new HashMap<>();
+    private long lastNumber;
+
+    private record Registration(SocketKey key, long number) {}
 
     /**
      * An endpoint; sockets with equal endpoints are interchangeable.
@@ -27,11 +33,19 @@ final class SharedClientSocketPool {
 
     /** Registers a link whose handshake has completed with a broker that supports socket sharing. */
     void add(SocketKey key, FrameLink link) {
-        links.computeIfAbsent(key, unused -> new ArrayDeque<>()).push(link);
+        registrations.put(link, new Registration(key, ++lastNumber));
+        links.computeIfAbsent(key, unused -> new TreeMap<>()).put(lastNumber, link);
     }
 
     void remove(FrameLink link) {
-        links.values().removeIf(ofPlace -> ofPlace.remove(link) && ofPlace.isEmpty());
+        Registration registration = registrations.remove(link);
+        if (registration != null) {
+            NavigableMap<Long, FrameLink> ofEndpoint = links.get(registration.key());
+            ofEndpoint.remove(registration.number());
+            if (ofEndpoint.isEmpty()) {
+                links.remove(registration.key());
+            }
+        }
     }
 
     /**
@@ -41,7 +55,7 @@ final class SharedClientSocketPool {
      * @return false if a new socket is needed
      */
     boolean open(SocketKey key, int limit, Function<FrameLink, FrameListener> listeners) {
-        Deque<FrameLink> ofPlace = links.get(key);
-        return ofPlace != null && ofPlace.peek().openOnSameSocket(limit, listeners);
+        NavigableMap<Long, FrameLink> ofEndpoint = links.get(key);
+        return ofEndpoint != null && ofEndpoint.lastEntry().getValue().openOnSameSocket(limit, listeners);
     }
 }

@@ -6,6 +6,7 @@ import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
@@ -36,7 +37,9 @@ public final class AcknowledgementBatcher {
 
     private long unaskedDeliveries;
     private boolean isScheduled;
-    private boolean isAskScheduled;
+
+    /** The timer that requests a confirmation; null while there is none. */
+    private Future<?> askTimer;
 
     public AcknowledgementBatcher(ClientSessionContext context, SessionConsumerSet consumers) {
         this.context = context;
@@ -103,8 +106,15 @@ public final class AcknowledgementBatcher {
     }
 
     private void requestConfirmationLater() {
-        if (!isAskScheduled) {
-            isAskScheduled = writer.schedule(askScheduled, CONFIRM_MS);
+        if (askTimer == null) {
+            askTimer = writer.schedule(askScheduled, CONFIRM_MS);
+        }
+    }
+
+    /** Cancels the timer, which would keep the closed session and its buffers in memory. */
+    public void close() {
+        if (askTimer != null) {
+            askTimer.cancel(false);
         }
     }
 
@@ -112,7 +122,7 @@ public final class AcknowledgementBatcher {
     private void askScheduled() {
         context.monitor().lock();
         try {
-            isAskScheduled = false;
+            askTimer = null;
             requestConfirmation();
         } finally {
             context.monitor().unlock();

@@ -8,6 +8,7 @@ import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.util.ArrayDeque;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.MutableDirectBuffer;
@@ -114,15 +115,12 @@ public final class ClientFrameWriter {
     /**
      * Runs the task on the event loop after a delay.
      *
-     * @return false if there is no link, in which case the task will not run
+     * @return null if there is no link, in which case the task will not run
      */
-    public boolean schedule(Runnable task, long delayMs) {
+    public Future<?> schedule(Runnable task, long delayMs) {
         lock.lock();
         try {
-            if (link != null) {
-                loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
-            }
-            return link != null;
+            return link == null ? null : loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
         } finally {
             lock.unlock();
         }

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -52,6 +53,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     private boolean isShareable;
     private boolean isClosedToOthers;
     private boolean isEnding;
+    private Future<?> idleTimer;
 
     private final PartialFrame partial;
 
@@ -257,7 +259,14 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         if (links.isEmpty()) {
             // The client opens links, so it knows that there will be no more.
             long idleTimeoutMs = isClient ? 0 : Protocol.HANDSHAKE_TIMEOUT_MS;
-            channel.eventLoop().schedule(this::endIfUnused, idleTimeoutMs, TimeUnit.MILLISECONDS);
+            cancelIdleTimer();
+            idleTimer = channel.eventLoop().schedule(this::endIfUnused, idleTimeoutMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void cancelIdleTimer() {
+        if (idleTimer != null) {
+            idleTimer.cancel(false);
         }
     }
 
@@ -354,6 +363,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         super.channelInactive(context);
+        cancelIdleTimer();
         partial.clear();
         if (backlog != null) {
             budgets.outbound().remove(backlog);

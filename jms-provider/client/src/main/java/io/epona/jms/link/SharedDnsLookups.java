@@ -1,0 +1,50 @@
+package io.epona.jms.link;
+
+import io.epona.jms.session.ClientPlatform;
+import io.epona.protocol.EponaUri.Host;
+import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.transport.Transports;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Resolves host names off the event loop, because a lookup can block. Connections that need a name at the same time
+ * share one lookup and its thread. Event loop only.
+ */
+final class SharedDnsLookups {
+    private final ClientLoop loop;
+    private final ClientPlatform platform;
+    private final Map<Host, List<Consumer<List<InetSocketAddress>>>> pending = new HashMap<>();
+
+    SharedDnsLookups(ClientLoop loop, ClientPlatform platform) {
+        this.loop = loop;
+        this.platform = platform;
+    }
+
+    /** @param onResolved receives the result of {@link BrokerAddressRotation#resolve} later, on the event loop */
+    void resolve(Host host, Consumer<List<InetSocketAddress>> onResolved) {
+        if (!pending.containsKey(host)) {
+            platform.offload(() -> lookUp(host), "epona-client-resolver");
+            pending.put(host, new ArrayList<>());
+        }
+        pending.get(host).add(onResolved);
+    }
+
+    private void lookUp(Host host) {
+        List<InetSocketAddress> addresses = List.of(InetSocketAddress.createUnresolved(host.name(), host.port()));
+        try {
+            addresses = BrokerAddressRotation.resolve(host);
+        } finally {
+            // Also after an unexpected exception, or every later lookup of the name would wait for this one.
+            complete(host, addresses);
+        }
+    }
+
+    private void complete(Host host, List<InetSocketAddress> addresses) {
+        Transports.execute(loop, () -> pending.remove(host).forEach(waiter -> waiter.accept(addresses)));
+    }
+}
