@@ -67,6 +67,9 @@ final class BrokerDialer {
     /** Null unless the current attempt is queued or is dialing an address. */
     private DialLimiter.Ticket ticket;
 
+    /** Unlike the ticket, this changes only when the turn is taken: a timer that is due runs before that task. */
+    private boolean isAwaitingTurn;
+
     private long queuedNs;
 
     /**
@@ -128,7 +131,7 @@ final class BrokerDialer {
     }
 
     private void onTimeout() {
-        if (ticket != null && ticket.isQueued() && ticket.takeProgress()) {
+        if (ticket != null && isAwaitingTurn && ticket.takeProgress()) {
             restartTimer();
         } else {
             endTicket(DialLimiter.Outcome.TIMED_OUT);
@@ -255,13 +258,15 @@ final class BrokerDialer {
     private void enqueue(int current, boolean mayShare) {
         isOnSharedSocket = false;
         ticket = dials.enter(socketKey, timeoutMs, () -> onTurn(current, mayShare));
-        if (!ticket.isQueued()) {
+        isAwaitingTurn = ticket.isQueued();
+        if (!isAwaitingTurn) {
             open(current, mayShare);
         }
     }
 
     private void onTurn(int current, boolean mayShare) {
         if (current == attempt) {
+            isAwaitingTurn = false;
             if (ticket.takeProgress()) {
                 restartTimer();
             }
