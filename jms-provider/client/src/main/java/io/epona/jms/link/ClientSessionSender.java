@@ -91,7 +91,7 @@ public final class ClientSessionSender {
                 return 0;
             } else if (isPersistent
                     || !context.phase().isLinked()
-                    || (link.checksSends() || sends.isRejectionAnnounced()) && sends.isFirstTo(destination)) {
+                    || sends.needsConfirmation(destination, link.checksSends())) {
                 return sends.sendConfirmed(message, isAwaited);
             }
             sends.sendUnconfirmed(message);

@@ -40,7 +40,13 @@ public final class SendFlowControlWindow {
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
+
+    /** The sequence of the last send that was the first to its destination. */
+    private long firstSendSequence;
+
+    /** Whether the broker has warned on this link that it may reject the next message. */
     private boolean isRejectionAnnounced;
+
     private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
     private long creditBytes;
     /** The credit that the broker granted when the session was last opened. */
@@ -94,19 +100,24 @@ public final class SendFlowControlWindow {
     }
 
     /**
-     * Whether this is the first send to the destination on this link. The broker may reject it for lack of permission,
-     * so it is confirmed even if it is non-persistent. If the permission is revoked later, the broker closes the link.
+     * Whether the broker may reject or block a non-persistent message, which the caller must then send with confirmation.
+     * That is the first one to a destination on this link, or after a warning or rejection. If a permission is revoked
+     * later, the broker closes the link.
+     *
+     * @param checksSends whether the broker has permissions or limits
      */
-    public boolean isFirstTo(EponaDestination destination) {
-        if (knownDestinations.size() >= KNOWN_LIMIT) {
+    public boolean needsConfirmation(EponaDestination destination, boolean checksSends) {
+        if (!checksSends && !isRejectionAnnounced || destination.name().startsWith(Protocol.TEMPORARY_PREFIX)) {
+            return false;
+        } else if (knownDestinations.size() >= KNOWN_LIMIT) {
             knownDestinations.clear();
         }
-        return !destination.name().startsWith(Protocol.TEMPORARY_PREFIX) && knownDestinations.add(destination);
-    }
-
-    /** Whether the broker has warned on this link that it may reject the next message. */
-    public boolean isRejectionAnnounced() {
-        return isRejectionAnnounced;
+        if (knownDestinations.add(destination)) {
+            firstSendSequence = log.nextSequence();
+            return true;
+        }
+        // An asynchronous sender does not wait for the outcome of the first, and would overrun a full destination.
+        return isRejectionAnnounced && !log.isSettled(firstSendSequence);
     }
 
     /**

@@ -227,6 +227,11 @@ public final class UnconfirmedSendLog {
         rejections.put(commit.settledBy(), TAKEN_BY_OTHERS);
     }
 
+    /** The sequence that the next send or commit gets. */
+    long nextSequence() {
+        return nextSequence;
+    }
+
     public boolean isSettled(long sequence) {
         return isResolved(sequence) || !rejections.isEmpty() && rejections.containsKey(sequence);
     }
