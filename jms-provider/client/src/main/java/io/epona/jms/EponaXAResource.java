@@ -4,6 +4,7 @@ import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
@@ -120,7 +121,18 @@ final class EponaXAResource implements XAResource {
 
     private int complete(BranchVerb verb, Xid xid) throws XAException {
         BranchXid branch = own(xid);
-        return call(() -> branches.complete(verb, branch));
+        return call(() -> {
+            try {
+                return branches.complete(verb, branch);
+            } catch (JMSException e) {
+                // The request may have been executed, and may still be when the connection resumes.
+                String label = ErrorCode.OUTCOME_UNKNOWN.label();
+                String text = label.equals(e.getErrorCode())
+                        ? e.getMessage()
+                        : label + " outcome is unknown: " + e.getMessage();
+                throw failure(XAException.XAER_RMFAIL, text, e);
+            }
+        });
     }
 
     @Override

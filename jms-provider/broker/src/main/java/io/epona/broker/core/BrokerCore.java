@@ -64,6 +64,7 @@ import io.epona.broker.transaction.TransactionDependencies;
 import io.epona.broker.transaction.TransactionStatusCheckSender;
 import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchCompleter;
+import io.epona.broker.transaction.XaReplayWindows;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
@@ -276,7 +277,13 @@ public final class BrokerCore {
                 deliveries,
                 new FlowControl(loop, space.throttle(), settings.limits().producerWindow()),
                 space,
-                new XaBranchAssociations(settings, space, state.branches(), loop, deliveries.redelivery()));
+                new XaBranchAssociations(
+                        settings,
+                        space,
+                        state.branches(),
+                        new XaReplayWindows(state.producers(), state.effects()),
+                        loop,
+                        deliveries.redelivery()));
     }
 
     /** Opens the journal and replays every record to the handler. */

@@ -168,6 +168,7 @@ public final class BrokerSession implements XaParticipantSession {
 
     /** Discards the producer's sequences, because the client will not resume this session. */
     void forgetProducer() {
+        branches.forget(this);
         if (producers.forget(producerId)) {
             effects.producerForgotten(producerId);
         }

@@ -33,7 +33,11 @@ public final class XaBranch {
     private final BranchOrigin origin;
     private final long timeoutMs;
     private final XaBranchWork work;
+    /** The parts whose work the branch has. */
     private final Set<XaBranchPart> parts = new HashSet<>();
+    /** Those, and the parts that are in progress or were rejected. */
+    private final Set<XaBranchPart> startedParts = new LinkedHashSet<>();
+
     private final Set<Long> producers = new LinkedHashSet<>();
     private final Set<XaParticipantSession> associatedSessions = new LinkedHashSet<>();
     private XaBranchState state = XaBranchState.ACTIVE;
@@ -105,7 +109,8 @@ public final class XaBranch {
     }
 
     /** Associates a session with the branch. */
-    void enter(XaParticipantSession session) {
+    void enter(XaParticipantSession session, XaBranchPart part) {
+        startedParts.add(part);
         associatedSessions.add(session);
         producers.add(session.producerId());
         work.resumeGroups(session);
@@ -128,6 +133,10 @@ public final class XaBranch {
 
     boolean hasPart(XaBranchPart part) {
         return parts.contains(part);
+    }
+
+    Set<XaBranchPart> startedParts() {
+        return startedParts;
     }
 
     int partCount() {

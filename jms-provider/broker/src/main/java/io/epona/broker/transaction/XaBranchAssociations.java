@@ -30,6 +30,7 @@ public final class XaBranchAssociations {
     private final BrokerCoreSettings settings;
     private final TransactionDependencies space;
     private final XaBranchStore store;
+    private final XaReplayWindows windows;
     private final BrokerEventLoop loop;
     private final RedeliveryHandler returns;
 
@@ -37,11 +38,13 @@ public final class XaBranchAssociations {
             BrokerCoreSettings settings,
             TransactionDependencies space,
             XaBranchStore store,
+            XaReplayWindows windows,
             BrokerEventLoop loop,
             RedeliveryHandler returns) {
         this.settings = settings;
         this.space = space;
         this.store = store;
+        this.windows = windows;
         this.loop = loop;
         this.returns = returns;
     }
@@ -75,6 +78,10 @@ public final class XaBranchAssociations {
         return store;
     }
 
+    XaReplayWindows windows() {
+        return windows;
+    }
+
     public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
         XaAssociation former = session.association();
         if (former != null) {
@@ -99,7 +106,10 @@ public final class XaBranchAssociations {
         if (known != null || outcome != null && outcome.isHeuristic()) {
             return new XaBranchResult(XAException.XAER_DUPID, "branch exists: xid=" + start.xid());
         }
-        store.outcomes().remove(start.xid());
+        if (outcome != null) {
+            // The id is being reused. After a restart, the old outcome would pass for that of the new branch.
+            store.forgetOutcome(start.xid(), space.stores().effects());
+        }
         try {
             space.throttle().heap().charge(HeapBudget.Use.CLIENT, ObjectSizeEstimates.BRANCH);
         } catch (RequestRejectedException e) {
@@ -124,9 +134,11 @@ public final class XaBranchAssociations {
         return XaBranchResult.OK;
     }
 
-    /** A resuming client replays the work from before it was disconnected, whether or not the broker has it. */
+    /** A resuming client replays the work from before it was disconnected, whether or not the broker has it. The
+     * replay restores only what a restart has lost, never a branch that has completed, even if its outcome is forgotten. */
     private XaBranchResult replay(XaParticipantSession session, XaStartRequest start, XaBranch known) {
-        if (known == null && store.outcomes().find(start.xid()) != null) {
+        if (known == null
+                && (store.outcomes().find(start.xid()) != null || windows.isSpent(part(session, start.part())))) {
             session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
         } else {
             enter(session, start, known == null ? create(session, start) : known);
@@ -154,9 +166,11 @@ public final class XaBranchAssociations {
             rollBack(branch, XAException.XA_RBOTHER, "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT);
         }
         XaBranch.XaBranchPart part = part(session, start.part());
-        boolean isRepetition = !branch.is(XaBranch.XaBranchState.ACTIVE) || branch.hasPart(part);
+        boolean isRepetition = !branch.is(XaBranch.XaBranchState.ACTIVE)
+                || branch.hasPart(part)
+                || start.kind() == BranchStart.REPLAY && windows.isSpent(part);
         if (!isRepetition) {
-            branch.enter(session);
+            branch.enter(session, part);
         }
         session.associate(new XaAssociation(start.xid(), branch, part, isRepetition));
     }
@@ -178,8 +192,8 @@ public final class XaBranchAssociations {
                 branch.origin().connection(),
                 branch.origin().startedMs());
         // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The
-        // broker
-        // restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
+        // broker restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
+        windows.spend(branch);
         store.recordOutcome(
                 branch.xid(), BranchOutcome.ROLLED_BACK, space.stores().effects());
         undo(branch, code, reason);
@@ -287,6 +301,7 @@ public final class XaBranchAssociations {
 
     /** Called when a session resumes on a new socket. It then replays the work that it has not transferred. */
     public void onReopened(XaParticipantSession session) {
+        windows.adopt(session.producerId());
         XaAssociation association = session.association();
         leave(session);
         XaBranch branch = association == null ? null : association.branch();
@@ -306,6 +321,12 @@ public final class XaBranchAssociations {
                 rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
             }
         }
+        windows.abandon(session.producerId());
+    }
+
+    /** Called after {@link #onEnded} if the client will not resume the session. */
+    public void forget(XaParticipantSession session) {
+        windows.forget(session.producerId());
     }
 
     /** Whether a message that the session claims to hold was consumed by a branch that involves the session. */

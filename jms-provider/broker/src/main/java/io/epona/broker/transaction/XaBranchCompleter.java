@@ -12,7 +12,6 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
@@ -25,7 +24,7 @@ import javax.transaction.xa.XAException;
 
 /**
  * Prepares, commits and rolls back XA branches. Outcomes are remembered, so every request can be retried if its
- * response was lost. A response is valid once the last effect is durable.
+ * response was lost; one that is forgotten is reported as unknown. A response is valid once the last effect is durable.
  */
 public final class XaBranchCompleter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchCompleter.class);
@@ -35,7 +34,6 @@ public final class XaBranchCompleter {
     private final RedeliveryHandler returns;
     private final XaBranchAssociations branches;
     private final XaBranchStore store;
-    private final XaBranchRecordEncoder effects;
     private final DestinationRegistry destinations;
 
     public XaBranchCompleter(
@@ -50,7 +48,6 @@ public final class XaBranchCompleter {
         this.removal = removal;
         this.returns = returns;
         this.store = branches.store();
-        this.effects = new XaBranchRecordEncoder(space.stores().effects());
     }
 
     /** @param parts how many parts the branch has according to the client */
@@ -58,8 +55,8 @@ public final class XaBranchCompleter {
         XaBranch branch = store.find(xid);
         return switch (verb) {
             case PREPARE -> branch == null ? preparedBefore(xid) : prepare(branch, parts);
-            case COMMIT -> branch == null ? committedBefore(xid) : commit(branch);
-            case COMMIT_ONE_PHASE -> branch == null ? committedBefore(xid) : commitOnePhase(branch, parts);
+            case COMMIT -> branch == null ? committedBefore(xid, false) : commit(branch);
+            case COMMIT_ONE_PHASE -> branch == null ? committedBefore(xid, parts > 0) : commitOnePhase(branch, parts);
             case ROLLBACK -> branch == null ? rolledBackBefore(xid) : rollBack(branch);
             case FORGET -> forget(xid);
             case DEAD_LETTER -> branch == null ? rolledBackBefore(xid) : deadLetter(branch);
@@ -83,7 +80,7 @@ public final class XaBranchCompleter {
     private XaBranchResult preparedBefore(BranchXid xid) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
         if (outcome == null) {
-            return XaBranchResult.UNKNOWN;
+            return XaBranchResult.NO_OUTCOME;
         } else if (outcome.isReadOnly()) {
             return XaBranchResult.READ_ONLY;
         } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
@@ -92,10 +89,14 @@ public final class XaBranchCompleter {
         return outcome.isHeuristic() ? heuristic(outcome) : rolledBack(xid);
     }
 
-    private XaBranchResult committedBefore(BranchXid xid) {
+    /**
+     * @param hasUnpreparedWork whether the client has parts of the branch. Clients before version 16 then report
+     *     XAER_NOTA as a rollback
+     */
+    private XaBranchResult committedBefore(BranchXid xid, boolean hasUnpreparedWork) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
         if (outcome == null) {
-            return XaBranchResult.UNKNOWN;
+            return hasUnpreparedWork ? XaBranchResult.HAZARD : XaBranchResult.NO_OUTCOME;
         } else if (outcome.isHeuristic()) {
             return heuristic(outcome);
         }
@@ -104,8 +105,10 @@ public final class XaBranchCompleter {
 
     private XaBranchResult rolledBackBefore(BranchXid xid) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
-        if (outcome == null || outcome.outcome() == BranchOutcome.COMMITTED) {
-            return XaBranchResult.UNKNOWN;
+        if (outcome == null) {
+            return XaBranchResult.NO_OUTCOME;
+        } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
+            return new XaBranchResult(XAException.XAER_NOTA, "branch is committed: xid=" + xid);
         }
         return outcome.isHeuristic() ? heuristic(outcome) : XaBranchResult.OK;
     }
@@ -147,6 +150,7 @@ public final class XaBranchCompleter {
             return endRolledBack(branch);
         }
         branch.prepare(space.publisher().takeNumber(), store.nowMs());
+        branches.windows().spend(branch);
         store.recordPrepared(branch, space.stores().effects());
         store.notifyPrepared(branch);
         return XaBranchResult.OK;
@@ -259,6 +263,9 @@ public final class XaBranchCompleter {
     }
 
     private void complete(XaBranch branch, BranchOutcome outcome) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            branches.windows().spend(branch);
+        }
         store.recordOutcome(branch.xid(), outcome, space.stores().effects());
         store.remove(branch);
     }
@@ -312,8 +319,7 @@ public final class XaBranchCompleter {
         } else if (store.outcomes().find(xid) == null) {
             return XaBranchResult.UNKNOWN;
         }
-        store.outcomes().remove(xid);
-        effects.forgotten(xid);
+        store.forgetOutcome(xid, space.stores().effects());
         return XaBranchResult.OK;
     }
 

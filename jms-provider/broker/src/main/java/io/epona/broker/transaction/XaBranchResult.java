@@ -15,6 +15,16 @@ public record XaBranchResult(int code, String text) {
     static final XaBranchResult READ_ONLY = new XaBranchResult(XAResource.XA_RDONLY, "");
     static final XaBranchResult UNKNOWN = new XaBranchResult(XAException.XAER_NOTA, "no such branch");
 
+    /** A transaction manager that retries a decision takes this code to mean that nothing is left to do. */
+    static final XaBranchResult NO_OUTCOME = new XaBranchResult(
+            XAException.XAER_NOTA,
+            ErrorCode.OUTCOME_UNKNOWN.label() + " no such branch: it has never existed, or its outcome is forgotten");
+
+    /** For a one-phase commit, whose outcome no transaction manager has logged. */
+    static final XaBranchResult HAZARD = new XaBranchResult(
+            XAException.XA_HEURHAZ,
+            ErrorCode.OUTCOME_UNKNOWN.label() + " outcome is unknown: the broker no longer remembers the branch");
+
     public static XaBranchResult protocol(String text) {
         return new XaBranchResult(XAException.XAER_PROTO, text);
     }

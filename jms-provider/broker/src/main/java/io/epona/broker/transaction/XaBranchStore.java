@@ -166,6 +166,12 @@ public final class XaBranchStore implements JournaledState {
         outcomes.put(xid, outcome, nowMs, effects.lastPosition());
     }
 
+    /** Discards a branch's outcome, in the journal too. */
+    void forgetOutcome(BranchXid xid, JournalEffectWriter effects) {
+        outcomes.remove(xid);
+        new XaBranchRecordEncoder(effects).forgotten(xid);
+    }
+
     /** Journals a branch's sends and acknowledgements, and its prepare. */
     void recordPrepared(XaBranch branch, JournalEffectWriter effects) {
         writePrepared(branch, new XaBranchRecordEncoder(effects));

@@ -99,8 +99,8 @@ public final class XaOutcomeTable {
     }
 
     /**
-     * Adds an outcome that is not journaled, and is lost on restart. The broker then reports an unknown branch, from
-     * which a transaction manager draws the same conclusion.
+     * Adds an outcome that is not journaled, and is lost on restart. It is for branches that have changed nothing: one
+     * without work, or an unprepared one that its transaction manager rolled back.
      */
     void putVolatile(BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long nowMs) {
         // A rollback by the broker is journaled already.

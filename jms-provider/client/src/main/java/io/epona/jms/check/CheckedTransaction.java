@@ -31,13 +31,17 @@ public final class CheckedTransaction {
      * Call after the application's transaction has committed: releases the messages for delivery. Returns when that is
      * durable.
      *
-     * @throws JMSException if that failed; the broker requests a check later
+     * @throws JMSException with the code EPONA-4003 if the outcome is unknown; if the transaction is undecided, the broker requests a check later
      */
     public void commit() throws JMSException {
         decide(BranchVerb.COMMIT);
     }
 
-    /** Call after the application's transaction has rolled back: drops the messages. */
+    /**
+     * Call after the application's transaction has rolled back: drops the messages.
+     *
+     * @throws JMSException as for {@link #commit}, or with the code EPONA-5003 if they have been committed
+     */
     public void rollBack() throws JMSException {
         decide(BranchVerb.ROLLBACK);
     }

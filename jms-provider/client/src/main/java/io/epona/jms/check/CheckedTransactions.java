@@ -101,7 +101,7 @@ public final class CheckedTransactions implements AutoCloseable {
      *
      * @param id identifies the application's transaction to the {@link TransactionChecker}; at most 64 bytes, and never
      *     reused
-     * @throws JMSException if the messages were not sent; then there is nothing to decide
+     * @throws JMSException if the messages were not sent; then there is nothing to decide. With the code EPONA-4003 they may be prepared: roll the application's transaction back, and a check drops them
      */
     public CheckedTransaction prepare(String id, Sending sending) throws JMSException {
         BranchXid xid = BranchXid.of(
@@ -110,6 +110,7 @@ public final class CheckedTransactions implements AutoCloseable {
                 settings.group().getBytes(StandardCharsets.UTF_8));
         XASession session = take();
         XAResource resource = session.getXAResource();
+        boolean isPrepareRequested = false;
         boolean isPrepared = false;
         try {
             resource.start(xid, XAResource.TMNOFLAGS);
@@ -123,10 +124,17 @@ public final class CheckedTransactions implements AutoCloseable {
                     resource.rollback(xid);
                 }
             }
+            isPrepareRequested = true;
             boolean isEmpty = resource.prepare(xid) == XAResource.XA_RDONLY;
             isPrepared = true;
             return new CheckedTransaction(this, isEmpty ? null : xid, id);
         } catch (XAException e) {
+            if (isPrepareRequested && e.errorCode == XAException.XAER_RMFAIL) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "messages may be prepared: id=" + id + " reason=" + e.getMessage(),
+                        e);
+            }
             throw JmsExceptionFactory.of(
                     ErrorCode.TRANSACTION_ROLLED_BACK,
                     "messages were not sent: id=" + id + " reason=" + e.getMessage(),
@@ -160,12 +168,14 @@ public final class CheckedTransactions implements AutoCloseable {
         try {
             branches.complete(verb, xid);
         } catch (XAException e) {
-            if (e.errorCode == XAException.XAER_RMFAIL || e.errorCode == XAException.XAER_PROTO) {
+            boolean isCommitted = e.errorCode == XAException.XA_HEURCOM;
+            boolean isRolledBack = e.errorCode == XAException.XA_HEURRB || e.errorCode >= XAException.XA_RBBASE;
+            if (!isCommitted && !isRolledBack) {
                 throw JmsExceptionFactory.of(
-                        ErrorCode.OUTCOME_UNKNOWN, "transaction is still undecided: " + e.getMessage(), e);
-            } else if (e.errorCode != XAException.XAER_NOTA) {
+                        ErrorCode.OUTCOME_UNKNOWN, "transaction's outcome is unknown: " + e.getMessage(), e);
+            } else if (isCommitted != (verb == BranchVerb.COMMIT)) {
                 throw JmsExceptionFactory.of(
-                        ErrorCode.TRANSACTION_ROLLED_BACK,
+                        isCommitted ? ErrorCode.ILLEGAL_STATE : ErrorCode.TRANSACTION_ROLLED_BACK,
                         "transaction was completed with a different outcome: " + e.getMessage(),
                         e);
             }

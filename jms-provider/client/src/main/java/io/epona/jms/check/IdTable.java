@@ -80,7 +80,11 @@ public final class IdTable {
         try (PreparedStatement statement = database.prepareStatement("SELECT state FROM " + name + " WHERE id = ?")) {
             statement.setString(1, id);
             try (ResultSet rows = statement.executeQuery()) {
-                return rows.next() && COMMITTED.equals(rows.getString(1)) ? Outcome.COMMITTED : Outcome.ROLLED_BACK;
+                if (!rows.next()) {
+                    // The row was there a moment ago, and has been removed.
+                    return Outcome.UNKNOWN;
+                }
+                return COMMITTED.equals(rows.getString(1)) ? Outcome.COMMITTED : Outcome.ROLLED_BACK;
             }
         }
     }

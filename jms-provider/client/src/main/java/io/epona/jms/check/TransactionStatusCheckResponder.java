@@ -10,8 +10,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import jakarta.jms.Session;
-import jakarta.jms.TransactionRolledBackException;
 import java.util.Objects;
+import javax.transaction.xa.XAException;
 
 /**
  * Handles the broker's check requests. Each request is a message: if the outcome is still unknown, it is rolled back
@@ -27,10 +27,7 @@ final class TransactionStatusCheckResponder implements MessageListener {
 
     /** Completes transactions. */
     interface Decider {
-        /**
-         * @throws TransactionRolledBackException if it was completed with a different outcome; after any other
-         *     exception it may be undecided
-         */
+        /** @throws JMSException if it did not end as requested; the cause is the XAException, if the broker responded */
         void decide(BranchVerb verb, BranchXid xid) throws JMSException;
     }
 
@@ -110,7 +107,14 @@ final class TransactionStatusCheckResponder implements MessageListener {
     private void end(BranchVerb verb, BranchXid xid) throws JMSException {
         try {
             decider.decide(verb, xid);
-        } catch (TransactionRolledBackException e) {
+        } catch (JMSException e) {
+            int code = e.getCause() instanceof XAException cause ? cause.errorCode : XAException.XAER_RMFAIL;
+            if (code == XAException.XAER_NOTA) {
+                // A request can outlive the outcome of its transaction, which then needs no decision any more.
+                return;
+            } else if (code < 0) {
+                throw e;
+            }
             // An operator or another process has decided, so checking again would change nothing.
             LOG.warn("transaction was already decided otherwise: xid={} wanted={}", xid, verb, e);
         }

@@ -219,10 +219,15 @@ public final class SendFlowControlWindow {
             log.reject(rejected.sequence(), new ClientErrorCodeAndText(ErrorCode.of(rejected.code()), text));
         }
         log.confirmTo(opened.lastSequence());
-        // No record means "never arrived" only while the broker cannot have forgotten. Half allows for clock drift.
-        if (opened.lastSequence() == 0 && (isCloseSent || log.oldestAgeMs() >= retentionMs / 2)) {
+        // No record means "never arrived" only while the broker cannot have forgotten.
+        if (opened.lastSequence() == 0 && (isCloseSent || mayBeForgotten(log.oldestAgeMs()))) {
             log.rejectTo(writtenTo, FORGOTTEN);
         }
+    }
+
+    /** Whether the broker may have forgotten what this session sent that long ago. The margin is for clock drift. */
+    public boolean mayBeForgotten(long ageMs) {
+        return ageMs >= retentionMs / 2;
     }
 
     /** Called when the link is lost. */

@@ -42,8 +42,8 @@ final class ClientXaBranchCompleter {
                 };
         boolean isPrepared = verb == BranchVerb.PREPARE && answer.code() == XAResource.XA_OK;
         boolean isCommittedBefore = answer.code() == XAException.XA_HEURCOM;
-        boolean isUndone =
-                !isCommittedBefore && (verb == BranchVerb.ROLLBACK || answer.code() >= XAException.XA_RBBASE);
+        boolean mayBeRolledBack = answer.code() >= XAException.XA_RBBASE || answer.code() == XAException.XA_HEURHAZ;
+        boolean isUndone = !isCommittedBefore && (verb == BranchVerb.ROLLBACK || mayBeRolledBack);
         if (isPrepared || isOver(answer.code())) {
             boolean isCommitted = isCommittedBefore || !isPrepared && !isUndone && answer.isSuccess();
             for (SessionXaBranches each : participants) {
@@ -83,6 +83,8 @@ final class ClientXaBranchCompleter {
     }
 
     private XaResponse requestWithParts(BranchVerb verb) throws JMSException {
+        shared.onRequested(xid, verb);
+        participants.forEach(each -> each.onCompletionRequested(xid));
         for (int attempt = 1; ; attempt++) {
             int parts = 0;
             boolean isBehind = false;
@@ -95,16 +97,27 @@ final class ClientXaBranchCompleter {
             int lostParts = shared.lostParts(xid);
             XaResponse answer = requester.requests().request(verb, xid, parts + lostParts);
             boolean isIncomplete = answer.code() == XAException.XA_RETRY
-                    || parts > 0 && answer.code() == XAException.XAER_NOTA
+                    || parts + lostParts > 0 && answer.isUnknownBranch()
                     || isBehind && answer.code() == XAException.XAER_PROTO;
             if (!isIncomplete) {
                 return answer;
             } else if (attempt == MAX_ATTEMPTS) {
-                requester.requests().request(BranchVerb.ROLLBACK, xid, 0);
-                int code = lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK;
-                return XaResponse.rolledBack(code, "branch could not be completed: " + answer.text());
+                return abort(answer, lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK);
             }
         }
+    }
+
+    /**
+     * Gives up a branch that the broker does not have, or not whole. If it is gone, only a one-phase commit can have
+     * committed it: no transaction manager decides to commit while its prepare is unanswered.
+     */
+    private XaResponse abort(XaResponse last, int rollbackCode) throws JMSException {
+        if (!requester.requests().request(BranchVerb.ROLLBACK, xid, 0).isUnknownBranch()) {
+            return XaResponse.rolledBack(rollbackCode, "branch could not be completed: " + last.text());
+        }
+        return shared.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)
+                ? XaResponse.hazard(xid)
+                : XaResponse.rolledBack(rollbackCode, "branch could not be prepared, and is gone: xid=" + xid);
     }
 
     private XaResponse rollBack() throws JMSException, XAException {
@@ -124,21 +137,26 @@ final class ClientXaBranchCompleter {
         for (SessionXaBranches each : speakers.isEmpty() ? List.of(requester) : speakers) {
             answer = each.requests().request(BranchVerb.ROLLBACK, xid, 0);
         }
-        return answer.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome() : answer;
+        return answer.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(answer) : answer;
     }
 
     /**
-     * The broker no longer knows the branch. So it was rolled back, unless a one-phase commit succeeded and its
-     * response was lost. A broker that remembers that commit confirms it when the commit is repeated, which cannot
-     * commit anything now.
+     * The broker has no branch to roll back. If it remembers a commit, it confirms that when the commit is repeated,
+     * which cannot commit anything now. Otherwise the branch is rolled back only if nothing was requested that could
+     * have led to a commit.
+     *
+     * @param notFound the response to the rollback
      */
-    private XaResponse queryOutcome() throws JMSException {
-        boolean isCommitted =
-                requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK;
-        boolean isCommittedInVain = isCommitted
-                && requester.requests().request(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
-        return isCommitted && !isCommittedInVain
-                ? new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid)
-                : new XaResponse(XAResource.XA_OK, "");
+    private XaResponse queryOutcome(XaResponse notFound) throws JMSException {
+        if (requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK) {
+            boolean wasEmpty =
+                    requester.requests().request(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
+            return wasEmpty
+                    ? XaResponse.OK
+                    : new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid);
+        } else if (shared.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)) {
+            return XaResponse.hazard(xid);
+        }
+        return shared.wasRequested(xid, BranchVerb.PREPARE) ? notFound : XaResponse.OK;
     }
 }

@@ -10,6 +10,7 @@ import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The work of one session on an XA branch between a start and the matching end. It is kept for replay after a reconnect
@@ -31,6 +32,8 @@ final class SessionXaBranchPart {
     private FrameLink endLink;
 
     private boolean isRollbackOnly;
+    /** Null until the branch's prepare or one-phase commit is first requested. */
+    private RequestAgeClock completion;
 
     SessionXaBranchPart(
             BranchXid xid,
@@ -123,6 +126,17 @@ final class SessionXaBranchPart {
 
     void markRollbackOnly() {
         isRollbackOnly = true;
+    }
+
+    void onCompletionRequested(LongSupplier monotonicNs) {
+        if (completion == null) {
+            completion = new RequestAgeClock(monotonicNs);
+        }
+    }
+
+    /** For how long the branch may have been prepared or committed without this session's knowledge. */
+    long completionAgeMs() {
+        return completion == null ? 0 : completion.ageMs();
     }
 
     boolean consumed(DeliveryLostInOutage delivery) {

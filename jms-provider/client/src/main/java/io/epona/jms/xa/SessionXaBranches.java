@@ -243,6 +243,7 @@ public final class SessionXaBranches {
         requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
         XaResponse answer = exchange.takeResponse(part.endRequest());
         if (answer.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
+            shared.addLostParts(part.xid(), ended.of(part.xid()).size());
             drop(part.xid());
         } else if (part.end() == BranchEnd.SUSPEND) {
             suspended.add(part.xid());
@@ -278,6 +279,16 @@ public final class SessionXaBranches {
                         context.responseWait("resume branch xid=" + xid));
             }
             return context.monitor().hasFailed() ? 0 : parts.size();
+        } finally {
+            context.monitor().unlock();
+        }
+    }
+
+    /** Called before a request that may prepare or commit the branch is sent. */
+    void onCompletionRequested(BranchXid xid) {
+        context.monitor().lock();
+        try {
+            ended.of(xid).forEach(part -> part.onCompletionRequested(context.monitor()::nowNs));
         } finally {
             context.monitor().unlock();
         }

@@ -25,6 +25,11 @@ final class XaBranchResender {
     }
 
     void add(SessionXaBranchPart part) {
+        if (sends.mayBeForgotten(part.completionAgeMs())) {
+            // The broker might not recognize the work as committed. The end alone changes nothing, and gets a response.
+            addEnd(part);
+            return;
+        }
         steps.add(new Step(XaRequestEncoder.start(context.number(), part), null, 0));
         for (int i = 0; i < part.sends().size(); i++) {
             steps.add(new Step(null, part.sends().get(i), i + 1));

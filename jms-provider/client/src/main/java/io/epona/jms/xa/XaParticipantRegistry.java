@@ -1,8 +1,10 @@
 package io.epona.jms.xa;
 
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.wire.BranchVerb;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ public final class XaParticipantRegistry {
     /** The participants of one branch. */
     private static final class Members {
         private final Set<SessionXaBranches> sessions = new LinkedHashSet<>();
+        private final Set<BranchVerb> requested = EnumSet.noneOf(BranchVerb.class);
         private int lostParts;
     }
 
@@ -33,7 +36,28 @@ public final class XaParticipantRegistry {
         return members == null ? List.of() : new ArrayList<>(members.sessions);
     }
 
-    /** The number of the branch's parts that belong to failed sessions. */
+    /** Notes a request before it is sent, since it may take effect without a response. */
+    synchronized void onRequested(BranchXid xid, BranchVerb verb) {
+        Members members = branches.get(xid);
+        if (members != null) {
+            members.requested.add(verb);
+        }
+    }
+
+    synchronized boolean wasRequested(BranchXid xid, BranchVerb verb) {
+        Members members = branches.get(xid);
+        return members != null && members.requested.contains(verb);
+    }
+
+    /** Notes parts that will not be replayed, so that the rest of their branch cannot commit without them. */
+    synchronized void addLostParts(BranchXid xid, int count) {
+        Members members = branches.get(xid);
+        if (members != null) {
+            members.lostParts += count;
+        }
+    }
+
+    /** The number of the branch's parts that no session can replay, because it or the part has failed. */
     synchronized int lostParts(BranchXid xid) {
         Members members = branches.get(xid);
         return members == null ? 0 : members.lostParts;

@@ -1,5 +1,6 @@
 package io.epona.jms.xa;
 
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -11,6 +12,8 @@ import javax.transaction.xa.XAResource;
  * @param text a human-readable reason, empty on success
  */
 record XaResponse(int code, String text) {
+    static final XaResponse OK = new XaResponse(XAResource.XA_OK, "");
+
     static XAException failure(int code, String text) {
         XAException failure = new XAException(text);
         failure.errorCode = code;
@@ -26,6 +29,19 @@ record XaResponse(int code, String text) {
         if (!isSuccess()) {
             throw failure(code, text);
         }
+    }
+
+    /** The response for a branch that may or may not have committed in one phase. */
+    static XaResponse hazard(BranchXid xid) {
+        return new XaResponse(
+                XAException.XA_HEURHAZ,
+                ErrorCode.OUTCOME_UNKNOWN.label()
+                        + " outcome is unknown: the broker no longer remembers the branch: xid=" + xid);
+    }
+
+    /** Whether the broker has neither the branch nor, unless it is a commit that a rollback found, its outcome. */
+    boolean isUnknownBranch() {
+        return code == XAException.XAER_NOTA || code == XAException.XA_HEURHAZ;
     }
 
     /** The response for a branch that was rolled back because it could not be completed. */

@@ -15,11 +15,14 @@ import io.epona.jms.check.CheckedTransaction;
 import io.epona.jms.check.CheckedTransactions;
 import io.epona.jms.check.IdTable;
 import io.epona.jms.check.TransactionChecker.Outcome;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.testing.Ports;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -120,6 +123,34 @@ class CheckedTransactionSystemTest {
             assertFalse(RECEIVED.add(database, "ID:1"), "a message takes effect once");
         }
         assertNull(receive("orders", 0));
+    }
+
+    @Test
+    void shouldReportTheOutcomeThatAnOperatorChose() throws Exception {
+        try (CheckedTransactions transactions =
+                CheckedTransactions.open(settings().askingAfter(60), null)) {
+            CheckedTransaction committed = send(transactions, "a");
+            CheckedTransaction rolledBack = send(transactions, "b");
+            decideAsOperator("commit", "a");
+            decideAsOperator("rollback", "b");
+
+            committed.commit();
+            rolledBack.rollBack();
+            assertEquals(
+                    "EPONA-5003",
+                    assertThrows(JMSException.class, committed::rollBack).getErrorCode());
+            assertEquals(
+                    "EPONA-4001",
+                    assertThrows(JMSException.class, rolledBack::commit).getErrorCode());
+        }
+    }
+
+    private void decideAsOperator(String verb, String id) {
+        BranchXid xid = BranchXid.of(
+                TransactionStatusCheckProtocol.formatId(60),
+                id.getBytes(StandardCharsets.UTF_8),
+                "orders".getBytes(StandardCharsets.UTF_8));
+        CliRun.run("", "tx", verb, xid.toString(), "--url", broker.uri());
     }
 
     @Test
