@@ -162,6 +162,9 @@ public final class SessionXaBranches {
                 context.monitor().checkAlive();
                 isGranted = true;
             } finally {
+                if (!request.isComplete()) {
+                    failUnanswered(work.current());
+                }
                 if (!isGranted) {
                     work.setCurrent(null);
                 }
@@ -173,6 +176,16 @@ public final class SessionXaBranches {
             }
         } finally {
             context.monitor().unlock();
+        }
+    }
+
+    /** Ends a part whose start was interrupted or has timed out, since its association would block the rollback. */
+    private void failUnanswered(SessionXaBranchPart part) {
+        // Nobody waits for either response, so one completed request serves as both.
+        requests.complete(part.startRequest().number(), null);
+        part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());
+        if (!context.monitor().isFailedOrClosed()) {
+            writeEnd(part);
         }
     }
 
@@ -226,16 +239,20 @@ public final class SessionXaBranches {
                     context.monitor().signalArrival();
                 }
             }
-            if (context.phase().isLinked()) {
-                part.setEndLink(context.writer().writeAwaited(XaRequestEncoder.end(context.number(), part)));
-            } else if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
-                work.addEndToReplay(part);
-            }
+            writeEnd(part);
             if (!isEarly) {
                 awaitEnd(part);
             }
         } finally {
             context.monitor().unlock();
+        }
+    }
+
+    private void writeEnd(SessionXaBranchPart part) {
+        if (context.phase().isLinked()) {
+            part.setEndLink(context.writer().writeAwaited(XaRequestEncoder.end(context.number(), part)));
+        } else if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
+            work.addEndToReplay(part);
         }
     }
 

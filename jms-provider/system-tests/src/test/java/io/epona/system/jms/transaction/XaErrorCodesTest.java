@@ -94,6 +94,18 @@ class XaErrorCodesTest extends XaTest {
     }
 
     @Test
+    void shouldRollBackABranchWhoseStartWasInterrupted() throws Exception {
+        Xid xid = newXid();
+        Thread.currentThread().interrupt();
+        assertCode(XAException.XAER_RMFAIL, () -> resource.start(xid, XAResource.TMNOFLAGS));
+        assertTrue(Thread.interrupted());
+
+        resource.rollback(xid);
+
+        assertCode(XAException.XA_RBROLLBACK, () -> resource.prepare(xid));
+    }
+
+    @Test
     void shouldReportThatItsSessionContinuedWithoutIt() throws Exception {
         Xid abandoned = newXid();
         Thread.currentThread().interrupt();
@@ -103,7 +115,7 @@ class XaErrorCodesTest extends XaTest {
 
         resource.start(next, XAResource.TMNOFLAGS);
 
-        assertCode(XAException.XA_RBPROTO, () -> resource.prepare(abandoned));
+        assertCode(XAException.XA_RBROLLBACK, () -> resource.prepare(abandoned));
         send(session, "out", "a");
         resource.end(next, XAResource.TMSUCCESS);
         resource.commit(next, true);
