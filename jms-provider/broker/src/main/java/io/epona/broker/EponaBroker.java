@@ -3,6 +3,7 @@ package io.epona.broker;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.backup.DataDirectoryRestore;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.runtime.BrokerCoreSettings;
@@ -162,7 +163,8 @@ public final class EponaBroker implements AutoCloseable {
                         ? BrokerCoreSettings.MAX_HEARTBEAT_MS
                         : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
                 budgets.heap(),
-                BrokerCoreSettings.REJECTION_LIMIT);
+                BrokerCoreSettings.REJECTION_LIMIT,
+                QueueEntryChunk.CAPACITY);
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */

@@ -398,6 +398,11 @@ public final class BrokerCore {
         service.deliveries().onDurable();
     }
 
+    /** How often a sparse chunk of a queue was compacted. */
+    public long chunkCompactionCount() {
+        return state.destinations().sparseChunks().compactionCount();
+    }
+
     /**
      * Recomputes references and counters, between two duty cycles, and returns how they differ from the live values: empty if
      * the state is consistent. Takes time in proportion to the number of messages.

@@ -6,6 +6,7 @@ import io.epona.broker.delivery.MessageDeadlineTimer;
 import io.epona.broker.delivery.QueueOverflowEvictor;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.flow.FlowControl;
+import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.GroupCommitDelay;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
@@ -41,6 +42,7 @@ final class DutyCycle {
     private final BacklogIndexUpdater backlogIndexer;
     private final MessageDeadlineTimer dueMessages;
     private final QueueOverflowEvictor overflow;
+    private final SparseChunkCompactor sparseChunks;
     private final JournalMaintenance maintenance;
     private final GroupCommitDelay groupCommit;
     private boolean isWriteScheduled;
@@ -63,6 +65,7 @@ final class DutyCycle {
         this.backlogIndexer = backlogIndexer;
         this.dueMessages = dueMessages;
         this.overflow = overflow;
+        this.sparseChunks = service.state().destinations().sparseChunks();
         this.maintenance = maintenance;
         this.groupCommit = new GroupCommitDelay(confirmations, loop);
     }
@@ -101,6 +104,7 @@ final class DutyCycle {
             loop.requestCycle();
         }
         forgetProducers();
+        sparseChunks.run();
         maintenance.step();
         if (!mayWait) {
             // Dispatch may have removed expired messages, and compaction may have copied some.

@@ -11,6 +11,9 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Removes messages from queues, releases their storage, and journals the removals. */
 public final class MessageRemover {
+    /** How many numbers are collected before they are journaled. */
+    static final int BATCH_LIMIT = 4096;
+
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
     private final InMemoryMessageStore memory;
@@ -35,6 +38,18 @@ public final class MessageRemover {
         releaseStorage(chunk, index);
         queue.remove(chunk, index);
         removedCount++;
+    }
+
+    /**
+     * Like {@link #remove}, for any number of messages that are removed atomically. A long list is journaled early, in a
+     * record group that stays open; the list is then not empty, and the caller journals the rest.
+     */
+    public void removeInGroup(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
+        if (numbers.size() >= BATCH_LIMIT && isRecorded(queue, chunk, index)) {
+            record(queue, numbers, false);
+            numbers.clear();
+        }
+        remove(queue, chunk, index, numbers);
     }
 
     /**

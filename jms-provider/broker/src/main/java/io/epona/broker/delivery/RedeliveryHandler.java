@@ -15,7 +15,7 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Handles in-flight messages that were not acknowledged: requeues them for immediate or delayed redelivery, or
- * dead-letters them. Messages that are requeued together are journaled in one record.
+ * dead-letters them. Messages that are requeued together are journaled in batches.
  */
 public final class RedeliveryHandler implements QueueEntryVisitor {
     /** Minimum redelivery delay for a message that cannot be dead-lettered for lack of room. */
@@ -34,6 +34,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private boolean mayDeadLetter;
     private boolean isFirst;
     private long nowMs;
+    private int batchCount;
 
     public RedeliveryHandler(
             DeadLetterMover deadLetters,
@@ -65,14 +66,14 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     public void requeue(QueueConsumer consumer, long from, long to, RequeueReason newReason) {
         begin(consumer.queue(), newReason);
         consumer.takeInFlight(from, to, this);
-        finish();
+        endBatch();
     }
 
     /** Requeues the messages of one queue that a transaction had consumed and locked. */
     public void requeue(MessageQueue from, XaLockedMessages messages) {
         begin(from, RequeueReason.DELIVERED);
         messages.forEach(this);
-        finish();
+        endBatch();
     }
 
     private void begin(MessageQueue newQueue, RequeueReason newReason) {
@@ -82,12 +83,17 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         mayDeadLetter = deadLetters.routes().limitsDeliveries(queue.fullName());
         isFirst = true;
         nowMs = clock.time();
+        beginBatch();
+    }
+
+    private void beginBatch() {
+        batchCount = 0;
         returned.clear();
         dropped.clear();
         expiry.begin(nowMs);
     }
 
-    private void finish() {
+    private void endBatch() {
         expiry.end(queue);
         removal.record(queue, dropped, true);
         writer.messagesReturned(queue.number(), returned);
@@ -95,6 +101,11 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     @Override
     public void onEntry(QueueEntryChunk chunk, int index) {
+        if (batchCount == MessageRemover.BATCH_LIMIT) {
+            endBatch();
+            beginBatch();
+        }
+        batchCount++;
         boolean isCertain = reason == RequeueReason.DELIVERED || reason == RequeueReason.LOST && isFirst;
         isFirst = false;
         if (isCertain || reason == RequeueReason.LOST && isFarFromLast(chunk.deliveryCount(index))) {

@@ -4,7 +4,6 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
 
 /**
@@ -17,33 +16,32 @@ public final class XaLockedMessages {
     private QueueEntryChunk[] chunks = new QueueEntryChunk[INITIAL_CAPACITY];
     private int[] handles = new int[INITIAL_CAPACITY];
     private int count;
-    /** The message numbers; built on the first lookup. */
-    private LongHashSet numbers;
+    /** The message numbers, sorted; built by the first lookup after a change. */
+    private long[] numbers;
 
     public void add(QueueEntryChunk chunk, int index) {
         if (count == handles.length) {
-            chunks = Arrays.copyOf(chunks, count * 2);
-            handles = Arrays.copyOf(handles, count * 2);
+            chunks = Arrays.copyOf(chunks, count + count / 2);
+            handles = Arrays.copyOf(handles, count + count / 2);
         }
         chunks[count] = chunk;
         handles[count] = chunk.handle(index);
         count++;
-        if (numbers != null) {
-            numbers.add(chunk.number(index));
-        }
+        numbers = null;
     }
 
     public int count() {
         return count;
     }
 
-    /** Uses a hash set, because a resuming client may look up every message. */
+    /** Uses binary search, because a resuming client may look up every message. */
     public boolean contains(long messageNumber) {
         if (numbers == null) {
-            numbers = new LongHashSet();
-            forEach((chunk, index) -> numbers.add(chunk.number(index)));
+            numbers = new long[count];
+            Arrays.setAll(numbers, i -> chunks[i].number(chunks[i].resolve(handles[i])));
+            Arrays.sort(numbers);
         }
-        return numbers.contains(messageNumber);
+        return Arrays.binarySearch(numbers, messageNumber) >= 0;
     }
 
     /** Visits the messages in the order in which they were consumed. */
@@ -55,7 +53,7 @@ public final class XaLockedMessages {
 
     /** The numbers of the messages that are journaled in a durable queue. */
     public LongArrayList durableNumbers() {
-        LongArrayList durable = new LongArrayList();
+        LongArrayList durable = new LongArrayList(count, LongArrayList.DEFAULT_NULL_VALUE);
         forEach((chunk, index) -> {
             if (MessageRemover.isRecorded(MessageQueue.of(chunk), chunk, index)) {
                 durable.addLong(chunk.number(index));

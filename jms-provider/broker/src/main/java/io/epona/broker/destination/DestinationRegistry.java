@@ -3,6 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueName;
+import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
@@ -28,6 +29,7 @@ public final class DestinationRegistry {
     private final JournalEffectWriter effects;
     private final Consumer<MessageQueue> onWork;
     private final QueueChunkDeadlineHeap deadlines;
+    private final SparseChunkCompactor sparseChunks;
     private final DestinationPolicyResolver policies;
     private final SendDestinationRegistry targets;
     private final boolean isAutoCreated;
@@ -47,6 +49,7 @@ public final class DestinationRegistry {
             JournalEffectWriter effects,
             Consumer<MessageQueue> onWork,
             QueueChunkDeadlineHeap deadlines,
+            SparseChunkCompactor sparseChunks,
             DestinationPolicyResolver policies,
             SendDestinationRegistry targets,
             boolean isAutoCreated) {
@@ -54,13 +57,14 @@ public final class DestinationRegistry {
         this.isAutoCreated = isAutoCreated;
         this.onWork = onWork;
         this.deadlines = deadlines;
+        this.sparseChunks = sparseChunks;
         this.policies = policies;
         this.targets = targets;
         this.records = new DestinationRecordWriter(policies, queues, queuesByNumber, topics, subscriptions);
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
-        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines);
+        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines, sparseChunks);
         targets.backlogs().index(queue);
         return queue;
     }
@@ -68,6 +72,10 @@ public final class DestinationRegistry {
     /** The journal records of the destinations, for checkpoints and compaction. */
     public JournaledState records() {
         return records;
+    }
+
+    public SparseChunkCompactor sparseChunks() {
+        return sparseChunks;
     }
 
     public SendDestinationRegistry targets() {

@@ -1,18 +1,18 @@
 package io.epona.broker.queue;
 
-import java.util.Arrays;
-
 /**
  * A consumer's unacknowledged deliveries, in a ring buffer ordered by delivery id. Removing a delivery from the middle
- * leaves a hole, which is reclaimed when it reaches either end.
+ * leaves a hole, which is reclaimed when it reaches either end or the ring is resized.
  */
 final class InFlightDeliveries {
     /** Small, as there may be tens of thousands of consumers. */
     private static final int INITIAL_CAPACITY = 2;
     /** Above this capacity the ring grows by half: a consumer may hold millions, and free slots cost memory. */
     private static final int DOUBLED_CAPACITY = 1024;
-    /** A larger ring is released once it is empty: an occasional transaction consumes very many messages. */
-    private static final int IDLE_CAPACITY = 64 * 1024;
+    /** A larger ring shrinks once it is mostly free: an occasional transaction consumes very many messages. */
+    private static final int IDLE_CAPACITY = 8 * 1024;
+
+    private static final int SHRINK_RATIO = 4;
 
     /** The handle of an empty slot, whose chunk reference is meaningless. */
     private static final int HOLE = -1;
@@ -41,7 +41,7 @@ final class InFlightDeliveries {
 
     void add(long deliveryId, QueueEntryChunk chunk, int index) {
         if (tail - head == chunks.length) {
-            grow();
+            resize();
         }
         assert tail == head || deliveryIds[at(tail - 1)] < deliveryId : "delivery ids must increase";
         int at = at(tail++);
@@ -79,9 +79,14 @@ final class InFlightDeliveries {
             int at = at(slot);
             int handle = handles[at];
             if (handle != HOLE) {
+                QueueEntryChunk chunk = chunks[at];
+                if (tail > INITIAL_CAPACITY) {
+                    // A hole must not keep a dropped chunk reachable. In the first few slots that is harmless.
+                    chunks[at] = null;
+                }
                 handles[at] = HOLE;
                 count--;
-                visitor.onEntry(chunks[at], chunks[at].resolve(handle));
+                visitor.onEntry(chunk, chunk.resolve(handle));
             }
         }
         while (head < tail && handles[at(head)] == HOLE) {
@@ -93,8 +98,13 @@ final class InFlightDeliveries {
         while (head < tail && handles[at(tail - 1)] == HOLE) {
             tail--;
         }
-        if (count == 0) {
-            empty();
+        if (chunks.length > IDLE_CAPACITY && count < chunks.length / SHRINK_RATIO) {
+            resize();
+        } else if (count == 0) {
+            // Restart at index 0, so that the same slots stay in the CPU cache even with thousands of consumers.
+            head = 0;
+            tail = 0;
+            start = 0;
         }
     }
 
@@ -105,21 +115,6 @@ final class InFlightDeliveries {
                 visitor.onEntry(chunks[at], chunks[at].resolve(handles[at]));
             }
         }
-    }
-
-    /** Restarts at index 0, so that the same slots stay in the CPU cache even with thousands of consumers. */
-    private void empty() {
-        if (chunks.length > IDLE_CAPACITY) {
-            deliveryIds = new long[INITIAL_CAPACITY];
-            chunks = new QueueEntryChunk[INITIAL_CAPACITY];
-            handles = new int[INITIAL_CAPACITY];
-        } else if (tail > INITIAL_CAPACITY) {
-            // Stale references in a few slots are harmless, so only longer runs are cleared.
-            Arrays.fill(chunks, 0, (int) Math.min(tail, chunks.length), null);
-        }
-        head = 0;
-        tail = 0;
-        start = 0;
     }
 
     private long firstNotBefore(long deliveryId) {
@@ -139,35 +134,33 @@ final class InFlightDeliveries {
     /** Maps a slot's sequence number to its array index. */
     private int at(long slot) {
         int distance = (int) (slot - start);
-        return distance < chunks.length ? distance : distance - chunks.length;
+        return distance < handles.length ? distance : distance - handles.length;
     }
 
-    private void grow() {
-        int old = chunks.length;
-        int capacity = old < DOUBLED_CAPACITY ? old * 2 : old + old / 2;
-        int shift = at(head);
-        deliveryIds = Arrays.copyOf(rotate(deliveryIds, shift), capacity);
-        handles = Arrays.copyOf(rotate(handles, shift), capacity);
-        QueueEntryChunk[] rotated = new QueueEntryChunk[capacity];
-        System.arraycopy(chunks, shift, rotated, 0, old - shift);
-        System.arraycopy(chunks, 0, rotated, old - shift, shift);
-        chunks = rotated;
-        tail -= head;
+    /** Drops the holes and fits the ring to the deliveries. One array is replaced at a time, as they can be very large. */
+    private void resize() {
+        int capacity = Math.max(INITIAL_CAPACITY, count < DOUBLED_CAPACITY ? count * 2 : count + count / 2);
+        deliveryIds = copyUsed(deliveryIds, new long[capacity]);
+        chunks = copyUsed(chunks, new QueueEntryChunk[capacity]);
+        handles = copyUsed(handles, new int[capacity]);
         head = 0;
+        tail = count;
         start = 0;
     }
 
-    private static long[] rotate(long[] values, int shift) {
-        long[] rotated = new long[values.length];
-        System.arraycopy(values, shift, rotated, 0, values.length - shift);
-        System.arraycopy(values, 0, rotated, values.length - shift, shift);
-        return rotated;
-    }
-
-    private static int[] rotate(int[] values, int shift) {
-        int[] rotated = new int[values.length];
-        System.arraycopy(values, shift, rotated, 0, values.length - shift);
-        System.arraycopy(values, 0, rotated, values.length - shift, shift);
-        return rotated;
+    /** Copies the slots that are not holes to the start of another array, in runs. */
+    private <T> T copyUsed(T from, T to) {
+        int copied = 0;
+        for (long slot = head; slot < tail; ) {
+            int at = at(slot);
+            int length = 0;
+            while (slot + length < tail && at + length < handles.length && handles[at + length] != HOLE) {
+                length++;
+            }
+            System.arraycopy(from, at, to, copied, length);
+            copied += length;
+            slot += Math.max(1, length);
+        }
+        return to;
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 final class LongHeap {
     private static final int INITIAL_CAPACITY = 16;
 
-    /** Created with the first value; most heaps never have one. */
+    /** Created with the first value, as most heaps never have one, and released when a large heap is empty. */
     private LongHashSet members;
 
     private long[] values;
@@ -62,5 +62,9 @@ final class LongHeap {
             parent = child;
         }
         values[parent] = last;
+        if (size == 0 && values.length > INITIAL_CAPACITY) {
+            members = null;
+            values = null;
+        }
     }
 }

@@ -193,7 +193,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static long load(QueueEntryChunk chunk, int index) {
         return switch (chunk.state(index)) {
             case LOCKED -> MessageGroupKey.isHeld(chunk.group(index)) ? ONE_WAITING : ONE_IN_FLIGHT;
-            case DELAYED -> chunk.isAwaitingRedelivery(index) ? ONE_WAITING : 0;
+            case DELAYED -> QueueEntryDeadlines.isAwaitingRedelivery(chunk, index) ? ONE_WAITING : 0;
             case READY, GONE -> 0;
         };
     }
@@ -356,7 +356,10 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** Whether the message from {@link #findOwn} precedes the one that a lane found. The lane is null if none did. */
     boolean isOwnNext(QueuePriorityLane lane, QueueEntryChunk chunk, int index) {
-        if (lane == null || lane == ownChunk.lane()) {
+        if (lane != ownChunk.lane() && ownChunk.lane().hasReturnedBefore(ownChunk.number(ownIndex))) {
+            // An earlier message of the group may have been requeued behind one that is not durable yet.
+            return false;
+        } else if (lane == null || lane == ownChunk.lane()) {
             return lane == null || ownChunk.number(ownIndex) <= chunk.number(index);
         }
         for (int priority = lanes.length - 1; lanes[priority] != lane; priority--) {

@@ -17,6 +17,7 @@ public final class MessageQueue {
     private final boolean isDurable;
     private final Consumer<MessageQueue> onWork;
     final QueueChunkDeadlineHeap deadlines;
+    final SparseChunkCompactor compactor;
     final QueuePriorityLane[] lanes = new QueuePriorityLane[PRIORITIES];
     private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
     private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
@@ -35,9 +36,15 @@ public final class MessageQueue {
     long addedCount;
     QueueEntryObserver observer;
 
-    /** Creates a JMS queue with a deadline heap of its own, which no timer polls. */
+    /** Creates a JMS queue with a deadline heap and a compactor of its own, which no duty cycle runs. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
-        this(number, QueueName.ofQueue(name), isDurable, onWork, new QueueChunkDeadlineHeap());
+        this(
+                number,
+                QueueName.ofQueue(name),
+                isDurable,
+                onWork,
+                new QueueChunkDeadlineHeap(),
+                new SparseChunkCompactor());
     }
 
     /**
@@ -47,18 +54,21 @@ public final class MessageQueue {
      * @param isDurable whether its persistent messages survive a restart
      * @param onWork called when there may be something to dispatch
      * @param deadlines where its chunks wait until {@link QueueEntryDeadlines#onDeadline} is due
+     * @param compactor where its sparse chunks are listed
      */
     public MessageQueue(
             int number,
             QueueName name,
             boolean isDurable,
             Consumer<MessageQueue> onWork,
-            QueueChunkDeadlineHeap deadlines) {
+            QueueChunkDeadlineHeap deadlines,
+            SparseChunkCompactor compactor) {
         this.number = number;
         this.name = name;
         this.isDurable = isDurable;
         this.onWork = onWork;
         this.deadlines = deadlines;
+        this.compactor = compactor;
     }
 
     /** The queue that a chunk belongs to. */
@@ -106,6 +116,7 @@ public final class MessageQueue {
         isDiscarded = true;
         forEachChunk(chunk -> {
             deadlines.remove(chunk);
+            compactor.remove(chunk);
             chunk.retire();
         });
         Arrays.fill(lanes, null);
@@ -188,7 +199,7 @@ public final class MessageQueue {
     QueuePriorityLane lane(int priority) {
         QueuePriorityLane lane = lanes[priority];
         if (lane == null) {
-            lane = new QueuePriorityLane(this, deadlines);
+            lane = new QueuePriorityLane(this, deadlines, compactor);
             lane.setGroups(dispatcher.groups());
             lanes[priority] = lane;
         }
@@ -217,12 +228,12 @@ public final class MessageQueue {
 
     /** The first chunk of a priority that starts after a number, or null. */
     public QueueEntryChunk chunkAfter(int priority, long messageNumber) {
-        return lanes[priority] == null ? null : lanes[priority].chunkAfter(messageNumber);
+        return lanes[priority] == null ? null : lanes[priority].chunks().chunkAfter(messageNumber);
     }
 
     /** The chunk of a priority that contains or would contain a number, or null. */
     QueueEntryChunk chunkAt(int priority, long messageNumber) {
-        return lanes[priority] == null ? null : lanes[priority].chunkAt(messageNumber);
+        return lanes[priority] == null ? null : lanes[priority].chunks().chunkAt(messageNumber);
     }
 
     /** Attaches a consumer. It takes part in dispatch once it is active and has credit. */
@@ -374,7 +385,9 @@ public final class MessageQueue {
 
     /** Visits all chunks. The visitor must not change the queue. */
     public void forEachChunk(Consumer<QueueEntryChunk> visitor) {
-        Arrays.stream(lanes).filter(Objects::nonNull).forEach(lane -> lane.forEachChunk(visitor));
+        Arrays.stream(lanes)
+                .filter(Objects::nonNull)
+                .forEach(lane -> lane.chunks().forEach(visitor));
     }
 
     /** Visits all messages, including those in flight. The visitor must not change the queue. */

@@ -73,7 +73,7 @@ public final class QueueConsistencyCheck {
             delayed += chunk.state(i) == QueueEntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
             if (isServed
-                    && chunk.deadlineMs(i) != QueueChunkDeadlineHeap.NEVER
+                    && QueueEntryDeadlines.deadlineMs(chunk, i) != QueueChunkDeadlineHeap.NEVER
                     && chunk.heapIndex() == QueueChunkDeadlineHeap.NOT_IN_HEAP) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }

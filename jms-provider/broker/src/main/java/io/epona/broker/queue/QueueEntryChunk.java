@@ -4,13 +4,17 @@ import java.util.Arrays;
 
 /**
  * Consecutive entries of a lane, stored in primitive arrays. An entry takes 24 contiguous bytes for cache locality,
- * plus 8 bytes each if the chunk has expirations, delays or groups. A chunk and an index identify an entry until it is
- * removed. Entries are inserted in the middle only during recovery or a seek, when no such references exist.
+ * plus 8 bytes each if the chunk has expirations, delays or groups.
+ *
+ * <p>A chunk and an index identify an entry until the {@link SparseChunkCompactor} runs next. A {@link #handle} does so
+ * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction. Entries
+ * are inserted in the middle only during recovery or a seek, when no handles exist.
  */
 public final class QueueEntryChunk {
-    static final int CAPACITY = 512;
+    /** The number of slots that a handle can address. */
+    public static final int CAPACITY = 512;
 
-    private static final int INDEX_MASK = CAPACITY - 1;
+    private static final int SLOT_MASK = CAPACITY - 1;
     private static final int INITIAL_CAPACITY = 4;
     private static final int FIELDS = 3;
     private static final int POSITION = 1;
@@ -23,17 +27,21 @@ public final class QueueEntryChunk {
      */
     private long[] fields = new long[INITIAL_CAPACITY * FIELDS];
 
-    private long[] expirationsMs;
-    /** Due times; meaningful for delayed entries only. */
-    private long[] duesMs;
-    /** See {@link MessageGroupKey}; null if no message in it has ever had a group. */
-    private long[] groups;
+    /** Null until an entry has an expiration, a delay or a group. */
+    private OptionalEntryColumns optional;
 
+    /** The entries' slots, ascending; null while they equal the indexes. */
+    private short[] slots;
+
+    /** How many slots belong to entries that compaction has dropped. */
+    private short compactedCount;
+
+    private boolean isListedAsSparse;
     private long deadlineMs = QueueChunkDeadlineHeap.NEVER;
     private int heapIndex = QueueChunkDeadlineHeap.NOT_IN_HEAP;
     private int size;
     private int liveCount;
-    /** Advances by {@link #CAPACITY} whenever the indexes are reused; never negative. */
+    /** Advances by {@link #CAPACITY} whenever the slots are reused; never negative. */
     private int generation;
     /** Journal bytes retained by the live entries. */
     private long retainedBytes;
@@ -46,8 +54,9 @@ public final class QueueEntryChunk {
         this.lane = lane;
     }
 
-    boolean isFull() {
-        return size == CAPACITY;
+    /** The number of slots that have been used. */
+    int slotCount() {
+        return size + compactedCount;
     }
 
     /** The number of entries, including removed ones. */
@@ -97,6 +106,15 @@ public final class QueueEntryChunk {
         heapIndex = newHeapIndex;
     }
 
+    /** Whether the {@link SparseChunkCompactor} has listed this chunk. */
+    boolean isListedAsSparse() {
+        return isListedAsSparse;
+    }
+
+    void setListedAsSparse(boolean isListed) {
+        isListedAsSparse = isListed;
+    }
+
     long firstNumber() {
         return number(0);
     }
@@ -115,20 +133,22 @@ public final class QueueEntryChunk {
 
     /** Returns a non-negative reference to an entry, for callers that keep it beyond the current call. */
     public int handle(int index) {
-        return generation | index;
+        return generation | (slots == null ? index : slots[index]);
     }
 
     /**
      * Returns the index of the entry that a {@link #handle} refers to.
      *
-     * @throws IllegalStateException if the entry was removed, even if its index has been reused
+     * @throws IllegalStateException if the entry was removed, even if its slot has been reused
      */
     public int resolve(int handle) {
-        if ((handle & ~INDEX_MASK) != generation || isGone(handle & INDEX_MASK)) {
+        int slot = handle & SLOT_MASK;
+        int index = slots == null ? slot : Arrays.binarySearch(slots, 0, size, (short) slot);
+        if ((handle & ~SLOT_MASK) != generation || index < 0 || isGone(index)) {
             throw new IllegalStateException(
                     "stale reference to a removed queue entry: handle=" + handle + " generation=" + generation);
         }
-        return handle & INDEX_MASK;
+        return index;
     }
 
     /** Marks all entries as removed because the queue was deleted. */
@@ -139,50 +159,63 @@ public final class QueueEntryChunk {
     /** Resets the chunk for reuse. All entries must have been removed. */
     void clear() {
         assert liveCount == 0 && retainedBytes == 0 : "chunk has live entries";
-        generation = generation + CAPACITY & Integer.MAX_VALUE;
+        resetSlots();
         size = 0;
         lowestPosition = Long.MAX_VALUE;
         highestPosition = Long.MIN_VALUE;
     }
 
-    /** Inserts a ready entry before the one at an index. The chunk must not be full. */
+    /** Gives each entry its index as its slot, which invalidates all handles. */
+    void resetSlots() {
+        generation = generation + CAPACITY & Integer.MAX_VALUE;
+        slots = null;
+        compactedCount = 0;
+    }
+
+    /** Inserts a ready entry before the one at an index. The chunk must have a free slot. */
     void insert(int index, long number, long position, int length, long expirationMs, int newTraits) {
         if (size == capacity()) {
-            grow();
+            resize(Math.min(CAPACITY, size * 2));
         }
-        int behind = size - index;
-        if (behind > 0) {
-            System.arraycopy(fields, index * FIELDS, fields, (index + 1) * FIELDS, behind * FIELDS);
-            if (expirationsMs != null) {
-                System.arraycopy(expirationsMs, index, expirationsMs, index + 1, behind);
-            }
-            if (duesMs != null) {
-                System.arraycopy(duesMs, index, duesMs, index + 1, behind);
-            }
-            if (groups != null) {
-                System.arraycopy(groups, index, groups, index + 1, behind);
-            }
+        if (slots != null) {
+            assert index == size : "slots must be reset before an insertion in the middle";
+            slots[index] = (short) slotCount();
+        } else if (index < size) {
+            move(index, index + 1, size - index);
         }
         fields[index * FIELDS] = number;
         setReady(index, position, length, newTraits);
-        if (expirationMs != 0 && expirationsMs == null) {
-            expirationsMs = new long[capacity()];
-        }
-        if (expirationsMs != null) {
-            expirationsMs[index] = expirationMs;
-        }
-        if (groups != null) {
-            groups[index] = MessageGroupKey.NONE;
-        }
+        setExpiration(index, expirationMs);
+        setGroup(index, MessageGroupKey.NONE);
         size++;
         liveCount++;
         retainedBytes += share(index);
     }
 
+    /**
+     * Drops the removed entries and frees their memory. Handles stay valid, indexes do not. The last entry stays, so
+     * that {@link #lastNumber} never decreases.
+     */
+    void compact() {
+        short[] keptSlots = new short[liveCount + 1];
+        int kept = 0;
+        for (int i = 0; i < size; i++) {
+            if (!isGone(i) || i == size - 1) {
+                keptSlots[kept] = slots == null ? (short) i : slots[i];
+                move(i, kept++, 1);
+            }
+        }
+        compactedCount = (short) (slotCount() - kept);
+        size = kept;
+        slots = keptSlots;
+        resize(kept);
+    }
+
     /** Heap size of the arrays. */
     int arrayBytes() {
-        int optional = (expirationsMs == null ? 0 : 1) + (duesMs == null ? 0 : 1) + (groups == null ? 0 : 1);
-        return (fields.length + optional * capacity()) * Long.BYTES;
+        return fields.length * Long.BYTES
+                + (optional == null ? 0 : optional.heapBytes())
+                + (slots == null ? 0 : slots.length * Short.BYTES);
     }
 
     private int capacity() {
@@ -211,18 +244,24 @@ public final class QueueEntryChunk {
         fields[at] = fields[at] & ~TRAITS_MASK | newTraits & TRAITS_MASK;
     }
 
-    private void grow() {
-        int capacity = Math.min(CAPACITY, size * 2);
+    private void move(int from, int to, int count) {
+        System.arraycopy(fields, from * FIELDS, fields, to * FIELDS, count * FIELDS);
+        if (optional != null) {
+            optional.move(from, to, count);
+        }
+    }
+
+    private void resize(int capacity) {
         fields = Arrays.copyOf(fields, capacity * FIELDS);
-        if (expirationsMs != null) {
-            expirationsMs = Arrays.copyOf(expirationsMs, capacity);
+        optional = optional == null ? null : optional.copy(0, capacity);
+        slots = slots == null ? null : Arrays.copyOf(slots, capacity);
+    }
+
+    private OptionalEntryColumns optional() {
+        if (optional == null) {
+            optional = new OptionalEntryColumns();
         }
-        if (duesMs != null) {
-            duesMs = Arrays.copyOf(duesMs, capacity);
-        }
-        if (groups != null) {
-            groups = Arrays.copyOf(groups, capacity);
-        }
+        return optional;
     }
 
     /**
@@ -233,9 +272,9 @@ public final class QueueEntryChunk {
     boolean replace(int index, long position, int length, long expirationMs, long dueMs, int newTraits) {
         boolean wasGone = isGone(index);
         retainedBytes -= wasGone ? 0 : share(index);
-        if (wasGone && expirationsMs != null) {
+        if (wasGone) {
             // A seek has restored the message, so it starts afresh.
-            expirationsMs[index] = expirationMs;
+            setExpiration(index, expirationMs);
         }
         int deliveryCount = Math.max(wasGone ? 0 : deliveryCount(index), QueueEntryAttributes.deliveryCount(newTraits));
         int replaced = QueueEntryAttributes.of(
@@ -251,28 +290,22 @@ public final class QueueEntryChunk {
         return wasGone;
     }
 
-    /** Moves the entries from this index on to a new chunk. */
-    QueueEntryChunk splitAt(int index) {
+    /** Moves the upper half of the entries to a new chunk. The slots must have been reset. */
+    QueueEntryChunk split() {
+        int half = size / 2;
         QueueEntryChunk upper = new QueueEntryChunk(lane);
-        for (int i = index; i < size; i++) {
-            upper.append(number(i), position(i), length(i), expirationMs(i), 0, traitsWithState(i));
-            if (groups != null) {
-                upper.setGroup(i - index, groups[i]);
-            }
-            QueueEntryState state = state(i);
-            if (state == QueueEntryState.DELAYED) {
-                upper.delay(i - index, duesMs[i]);
-            }
-            upper.setTraits(i - index, traitsWithState(i));
-            if (state == QueueEntryState.GONE) {
-                upper.liveCount--;
-                upper.retainedBytes -= share(i);
-            } else {
-                liveCount--;
-                retainedBytes -= share(i);
-            }
-        }
-        size = index;
+        upper.size = size - half;
+        upper.fields = Arrays.copyOfRange(fields, half * FIELDS, size * FIELDS);
+        upper.optional = optional == null ? null : optional.copy(half, upper.size);
+        upper.forEachLive((chunk, index) -> {
+            upper.setPosition(index, upper.position(index));
+            upper.liveCount++;
+            upper.retainedBytes += upper.share(index);
+        });
+        liveCount -= upper.liveCount;
+        retainedBytes -= upper.retainedBytes;
+        size = half;
+        resize(half);
         return upper;
     }
 
@@ -336,15 +369,19 @@ public final class QueueEntryChunk {
 
     void delay(int index, long dueMs) {
         changeState(index, QueueEntryState.DELAYED);
-        if (duesMs == null) {
-            duesMs = new long[capacity()];
+        if (optional().duesMs == null) {
+            optional.duesMs = new long[capacity()];
         }
-        duesMs[index] = dueMs;
+        optional.duesMs[index] = dueMs;
     }
 
-    /** Changes the expiration of an entry that has one. */
-    void expireLater(int index, long expirationMs) {
-        expirationsMs[index] = expirationMs;
+    void setExpiration(int index, long expirationMs) {
+        if (expirationMs != expirationMs(index)) {
+            if (optional().expirationsMs == null) {
+                optional.expirationsMs = new long[capacity()];
+            }
+            optional.expirationsMs[index] = expirationMs;
+        }
     }
 
     /** Restores a requeued message's delivery count and, unless 0, its redelivery time. */
@@ -358,33 +395,9 @@ public final class QueueEntryChunk {
         }
     }
 
-    /** When the entry becomes due or expires, or {@link QueueChunkDeadlineHeap#NEVER}. */
-    long deadlineMs(int index) {
-        QueueEntryState state = state(index);
-        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
-            return QueueChunkDeadlineHeap.NEVER;
-        }
-        long expirationMs = expirationMs(index);
-        long endMs = expirationMs == 0 ? QueueChunkDeadlineHeap.NEVER : expirationMs;
-        return state == QueueEntryState.DELAYED ? Math.min(endMs, duesMs[index]) : endMs;
-    }
-
-    /** After recovery, makes the due entries ready. Returns how many remain delayed. */
-    int releaseDue(long nowMs) {
-        int count = 0;
-        for (int i = 0; i < size && duesMs != null; i++) {
-            if (state(i) == QueueEntryState.DELAYED && duesMs[i] <= nowMs) {
-                changeState(i, QueueEntryState.READY);
-            } else if (state(i) == QueueEntryState.DELAYED) {
-                count++;
-            }
-        }
-        return count;
-    }
-
     /** Whether any entry can have a deadline. */
     boolean mayHaveDeadlines() {
-        return expirationsMs != null || duesMs != null;
+        return optional != null && (optional.expirationsMs != null || optional.duesMs != null);
     }
 
     /** Increments the delivery count of a message that is being requeued. */
@@ -435,7 +448,7 @@ public final class QueueEntryChunk {
 
     /** The expiration time, or 0 for never. */
     public long expirationMs(int index) {
-        return expirationsMs == null ? 0 : expirationsMs[index];
+        return optional == null || optional.expirationsMs == null ? 0 : optional.expirationsMs[index];
     }
 
     /** Whether the message has expired. */
@@ -446,15 +459,15 @@ public final class QueueEntryChunk {
 
     /** The message's group: see {@link MessageGroupKey}. */
     public long group(int index) {
-        return groups == null ? MessageGroupKey.NONE : groups[index];
+        return optional == null || optional.groups == null ? MessageGroupKey.NONE : optional.groups[index];
     }
 
     void setGroup(int index, long group) {
-        if (groups == null && group != MessageGroupKey.NONE) {
-            groups = new long[capacity()];
-        }
-        if (groups != null) {
-            groups[index] = group;
+        if (group != group(index)) {
+            if (optional().groups == null) {
+                optional.groups = new long[capacity()];
+            }
+            optional.groups[index] = group;
         }
     }
 
@@ -468,13 +481,8 @@ public final class QueueEntryChunk {
         lane.resume(this, index, session);
     }
 
-    /** Whether the message is waiting for redelivery and does not expire before then. */
-    boolean isAwaitingRedelivery(int index) {
-        return state(index) == QueueEntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, duesMs[index]);
-    }
-
     /** The earliest delivery time, or 0 if the message is not delayed. */
     public long dueMs(int index) {
-        return state(index) == QueueEntryState.DELAYED ? duesMs[index] : 0;
+        return state(index) == QueueEntryState.DELAYED ? optional.duesMs[index] : 0;
     }
 }

@@ -4,6 +4,35 @@ package io.epona.broker.queue;
 public final class QueueEntryDeadlines {
     private QueueEntryDeadlines() {}
 
+    /** When an entry becomes due or expires, or {@link QueueChunkDeadlineHeap#NEVER}. */
+    static long deadlineMs(QueueEntryChunk chunk, int index) {
+        QueueEntryState state = chunk.state(index);
+        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
+            return QueueChunkDeadlineHeap.NEVER;
+        }
+        long expirationMs = chunk.expirationMs(index);
+        long endMs = expirationMs == 0 ? QueueChunkDeadlineHeap.NEVER : expirationMs;
+        return state == QueueEntryState.DELAYED ? Math.min(endMs, chunk.dueMs(index)) : endMs;
+    }
+
+    /** Whether a message is waiting for redelivery and does not expire before then. */
+    static boolean isAwaitingRedelivery(QueueEntryChunk chunk, int index) {
+        return chunk.state(index) == QueueEntryState.DELAYED
+                && chunk.deliveryCount(index) > 0
+                && !chunk.isExpired(index, chunk.dueMs(index));
+    }
+
+    /** Ensures that a chunk is scheduled no later than the earliest deadline of its entries. */
+    static void schedule(QueueChunkDeadlineHeap deadlines, QueueEntryChunk chunk) {
+        if (chunk.mayHaveDeadlines()) {
+            long earliestMs = QueueChunkDeadlineHeap.NEVER;
+            for (int i = 0; i < chunk.size(); i++) {
+                earliestMs = Math.min(earliestMs, deadlineMs(chunk, i));
+            }
+            deadlines.schedule(chunk, earliestMs);
+        }
+    }
+
     /**
      * Processes a chunk from {@link QueueChunkDeadlineHeap#pollDue}: makes due messages ready, and schedules the chunk's next
      * deadline.
@@ -12,7 +41,7 @@ public final class QueueEntryDeadlines {
      */
     public static void onDeadline(MessageQueue queue, QueueEntryChunk chunk, long nowMs, QueueEntryVisitor onExpired) {
         for (int i = 0; i < chunk.size(); i++) {
-            if (chunk.deadlineMs(i) > nowMs) {
+            if (deadlineMs(chunk, i) > nowMs) {
                 continue;
             }
             // A message that expires before it is due keeps its due time, also in the expiry queue.
@@ -26,7 +55,7 @@ public final class QueueEntryDeadlines {
         }
         queue.deadlines.remove(chunk);
         if (chunk.liveCount() > 0) {
-            chunk.lane().scheduleDeadline(chunk);
+            schedule(queue.deadlines, chunk);
         }
     }
 
@@ -63,7 +92,7 @@ public final class QueueEntryDeadlines {
         if (dueMs != 0) {
             moveTo(queue, chunk, index, 0);
         }
-        chunk.expireLater(index, againMs);
+        chunk.setExpiration(index, againMs);
         queue.delay(chunk, index, Math.max(dueMs, againMs));
     }
 }

@@ -3,7 +3,7 @@ package io.epona.broker.queue;
 import java.util.function.LongConsumer;
 
 /**
- * Estimates the heap size of a queue's entries from their arrays, so a chunk with one live message counts in full. It
+ * Estimates the heap size of a queue's entries from their arrays, so removed entries count until compaction. It
  * includes a reserve for delivery: draining a full broker must not exceed the heap budget. Event loop only.
  */
 public final class QueueHeapEstimator {
@@ -28,8 +28,9 @@ public final class QueueHeapEstimator {
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
                 bytes.accept(LANE);
-                lane.forEachChunk(
-                        chunk -> bytes.accept(CHUNK + chunk.arrayBytes() + (long) reserve * chunk.liveCount()));
+                lane.chunks()
+                        .forEach(
+                                chunk -> bytes.accept(CHUNK + chunk.arrayBytes() + (long) reserve * chunk.liveCount()));
             }
         }
     }

@@ -50,11 +50,11 @@ public final class QueueObserverView {
 
     private int scan(QueuePriorityLane lane, int limit, QueueEntryVisitor visitor) {
         int count = 0;
-        QueueEntryChunk chunk = lane.chunkAt(lane.observedNumber());
+        QueueEntryChunk chunk = lane.chunks().chunkAt(lane.observedNumber());
         int index = chunk == null ? 0 : chunk.indexAfter(lane.observedNumber());
         while (chunk != null && count < limit) {
             if (index == chunk.size()) {
-                chunk = lane.chunkAfter(chunk.lastNumber());
+                chunk = lane.chunks().chunkAfter(chunk.lastNumber());
                 index = 0;
                 continue;
             }
@@ -71,7 +71,7 @@ public final class QueueObserverView {
     /** Whether the message with this number is in the queue; {@link #chunk} and {@link #index} then identify it. */
     public boolean find(long number) {
         for (QueuePriorityLane lane : queue.lanes) {
-            QueueEntryChunk chunk = lane == null ? null : lane.chunkAt(number);
+            QueueEntryChunk chunk = lane == null ? null : lane.chunks().chunkAt(number);
             int index = chunk == null ? -1 : chunk.indexOf(number);
             if (index >= 0 && !chunk.isGone(index)) {
                 foundChunk = chunk;

@@ -1,12 +1,8 @@
 package io.epona.broker.queue;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
-
 /**
  * The messages of one priority in one queue, ordered by number. A cursor marks the first message that was never
- * delivered. Requeued messages wait in a heap and are delivered first, in number order, so nothing is scanned twice.
+ * delivered. The numbers of requeued messages are noted, and those messages are delivered first, in number order.
  */
 final class QueuePriorityLane {
     /** A chunk with this many entries, all removed, is dropped even if not full, so an empty lane stays small. */
@@ -15,12 +11,12 @@ final class QueuePriorityLane {
     /** How many entries are scanned for the oldest message that is not delayed. */
     private static final int OLDEST_LIMIT = 1024;
 
-    private final List<QueueEntryChunk> chunks = new ArrayList<>(1);
+    private final QueueChunkList chunks = new QueueChunkList();
     /** The last chunk, or null if there are none. */
     private QueueEntryChunk last;
 
     /** Numbers of requeued messages; null until the first one. */
-    private LongHeap returned;
+    private MessageNumberRanges returned;
 
     /** The cursor. The chunk is null while the cursor is past the last chunk. */
     private QueueEntryChunk cursorChunk;
@@ -31,6 +27,7 @@ final class QueuePriorityLane {
     private boolean isHidden;
     private Object owner;
     private QueueChunkDeadlineHeap deadlines;
+    private SparseChunkCompactor compactor;
     /** Null if no message of the queue has ever had a group. */
     private MessageGroupEntryListener groups;
     /** Grouped messages that the cursor has skipped; null until the first one. */
@@ -41,8 +38,12 @@ final class QueuePriorityLane {
     private long observedNumber;
 
     /** @param owner the lane's queue, as returned by {@link MessageQueue#of} */
-    QueuePriorityLane(Object owner, QueueChunkDeadlineHeap deadlines) {
-        moveTo(owner, deadlines);
+    QueuePriorityLane(Object owner, QueueChunkDeadlineHeap deadlines, SparseChunkCompactor compactor) {
+        moveTo(owner, deadlines, compactor);
+    }
+
+    QueueChunkList chunks() {
+        return chunks;
     }
 
     /** The last chunk, or null if there are none. */
@@ -55,9 +56,10 @@ final class QueuePriorityLane {
     }
 
     /** Transfers the lane to another queue during recovery. */
-    void moveTo(Object newOwner, QueueChunkDeadlineHeap newDeadlines) {
+    void moveTo(Object newOwner, QueueChunkDeadlineHeap newDeadlines, SparseChunkCompactor newCompactor) {
         owner = newOwner;
         deadlines = newDeadlines;
+        compactor = newCompactor;
     }
 
     void setGroups(MessageGroupEntryListener newGroups) {
@@ -94,10 +96,13 @@ final class QueuePriorityLane {
 
     /** @return the chunk whose last entry is the new message */
     QueueEntryChunk append(long number, long position, int length, long expirationMs, long dueMs, int traits) {
-        boolean isNew = last == null || last.isFull();
+        boolean isNew = last == null || isFull(last);
         if (isNew) {
-            last = new QueueEntryChunk(this);
-            chunks.add(last);
+            QueueEntryChunk previous = last;
+            addChunk(chunks.size(), new QueueEntryChunk(this));
+            if (previous != null) {
+                compactor.offer(previous);
+            }
         }
         boolean isUnused = isNew || last.liveCount() == 0;
         if (isUnused) {
@@ -114,72 +119,38 @@ final class QueuePriorityLane {
         return last;
     }
 
-    /** Must be called after chunks are added or removed. */
+    boolean isFull(QueueEntryChunk chunk) {
+        return chunk.slotCount() >= compactor.chunkCapacity();
+    }
+
+    void addChunk(int at, QueueEntryChunk chunk) {
+        chunks.add(at, chunk);
+        updateLast();
+    }
+
     private void updateLast() {
-        last = chunks.isEmpty() ? null : chunks.get(chunks.size() - 1);
+        last = chunks.get(chunks.size() - 1);
     }
 
-    /**
-     * Inserts a recovered message in number order, or overwrites its entry. {@link #rewind} follows the last one.
-     *
-     * @return whether the message was absent
-     */
-    boolean restore(long number, long position, int length, long expirationMs, long dueMs, int traits) {
-        if (last == null || number > last.lastNumber()) {
-            append(number, position, length, expirationMs, dueMs, traits);
-            return true;
-        }
-        int at = chunkAtOrBefore(number);
-        if (at < 0) {
-            // A chunk's first number never decreases: a running checkpoint would consider the chunk written.
-            chunks.add(++at, new QueueEntryChunk(this));
-        }
-        QueueEntryChunk chunk = chunks.get(at);
-        int index = chunk.indexOf(number);
-        if (index >= 0) {
-            return chunk.replace(index, position, length, expirationMs, dueMs, traits);
-        }
-        index = -index - 1;
-        if (chunk.isFull()) {
-            // Messages that were relocated together are replayed in sequence, so make room at this index.
-            QueueEntryChunk upper = chunk.splitAt(index);
-            chunks.add(at + 1, upper);
-            updateLast();
-            if (chunk.heapIndex() != QueueChunkDeadlineHeap.NOT_IN_HEAP) {
-                scheduleDeadline(upper);
-            }
-            if (chunk.isFull()) {
-                chunk = upper;
-                index = 0;
-            }
-        }
-        chunk.insert(index, number, position, length, expirationMs, traits);
-        if (dueMs != 0) {
-            chunk.delay(index, dueMs);
-        }
-        return true;
-    }
-
-    /**
-     * Ends recovery: moves the cursor to the first message, and makes due messages ready.
-     *
-     * @return how many messages remain delayed
-     */
-    int rewind(long nowMs) {
-        chunks.removeIf(chunk -> chunk.liveCount() == 0);
+    /** Ends recovery: drops the chunks without messages, and moves the cursor to the first message. */
+    void rewind() {
+        chunks.removeDead();
         updateLast();
         resetCursor();
-        int delayedCount = 0;
-        for (QueueEntryChunk chunk : chunks) {
-            delayedCount += chunk.releaseDue(nowMs);
-            scheduleDeadline(chunk);
+    }
+
+    /** See {@link QueueEntryChunk#compact}. */
+    void compact(QueueEntryChunk chunk) {
+        long passedNumber = chunk == cursorChunk && cursorIndex > 0 ? chunk.number(cursorIndex - 1) : 0;
+        chunk.compact();
+        if (passedNumber != 0) {
+            cursorIndex = chunk.indexAfter(passedNumber);
         }
-        return delayedCount;
     }
 
     /** Moves the cursor to the first message. */
     void resetCursor() {
-        cursorChunk = chunks.isEmpty() ? null : chunks.get(0);
+        cursorChunk = chunks.get(0);
         cursorIndex = 0;
         returned = null;
         skipped = null;
@@ -189,13 +160,10 @@ final class QueuePriorityLane {
     boolean findReady(DurabilityVisibilityGate visibility) {
         boolean isAtReady = moveCursorToReady();
         long cursorNumber = isAtReady ? cursorChunk.number(cursorIndex) : Long.MAX_VALUE;
-        while (hasReturned() && returned.peek() < cursorNumber) {
-            if (find(returned.peek()) && foundChunk.state(foundIndex) == QueueEntryState.READY) {
-                // A message that was skipped while delayed may become due before it is durable.
-                isHidden = visibility.hides(foundChunk.position(foundIndex), foundChunk.number(foundIndex));
-                return !isHidden;
-            }
-            returned.removeFirst();
+        if (hasReturnedBefore(cursorNumber) && findReadyIn(returned) && returned.first() < cursorNumber) {
+            // A message that was skipped while delayed may become due before it is durable.
+            isHidden = visibility.hides(foundChunk.position(foundIndex), foundChunk.number(foundIndex));
+            return !isHidden;
         }
         isHidden = isAtReady && visibility.hides(cursorChunk.position(cursorIndex), cursorChunk.number(cursorIndex));
         if (foundChunk != cursorChunk) {
@@ -204,6 +172,34 @@ final class QueuePriorityLane {
         }
         foundIndex = cursorIndex;
         return isAtReady && !isHidden;
+    }
+
+    /**
+     * Finds the first ready message among these numbers, and removes the numbers before it. {@link #foundChunk()} and
+     * {@link #foundIndex()} then identify it.
+     */
+    boolean findReadyIn(MessageNumberRanges numbers) {
+        while (!numbers.isEmpty()) {
+            QueueEntryChunk chunk = chunks.chunkBeyond(numbers.first() - 1);
+            if (chunk == null) {
+                numbers.removeThrough(Long.MAX_VALUE);
+                break;
+            }
+            int index = chunk.indexAfter(numbers.first() - 1);
+            while (chunk.state(index) != QueueEntryState.READY
+                    && index < chunk.size() - 1
+                    && chunk.number(index) < numbers.firstEnd()) {
+                index++;
+            }
+            long number = chunk.number(index);
+            numbers.removeThrough(chunk.state(index) == QueueEntryState.READY ? number - 1 : number);
+            if (!numbers.isEmpty() && numbers.first() == number) {
+                foundChunk = chunk;
+                foundIndex = index;
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the last search found nothing only because the next message is not durable yet. */
@@ -229,8 +225,7 @@ final class QueuePriorityLane {
 
     private void advanceCursorChunk() {
         QueueEntryChunk skipped = cursorChunk;
-        int next = chunkIndex(skipped) + 1;
-        cursorChunk = next < chunks.size() ? chunks.get(next) : null;
+        cursorChunk = chunks.chunkAfter(skipped.firstNumber());
         cursorIndex = 0;
         dropIfDead(skipped);
     }
@@ -245,12 +240,8 @@ final class QueuePriorityLane {
 
     /** Finds a live message by number; {@link #foundChunk()} and {@link #foundIndex()} then identify it. */
     boolean find(long number) {
-        int at = chunkAtOrBefore(number);
-        if (at < 0) {
-            return false;
-        }
-        QueueEntryChunk chunk = chunks.get(at);
-        int index = chunk.indexOf(number);
+        QueueEntryChunk chunk = chunks.chunkAt(number);
+        int index = chunk == null ? -1 : chunk.indexOf(number);
         if (index < 0 || chunk.state(index) == QueueEntryState.GONE) {
             return false;
         }
@@ -260,9 +251,9 @@ final class QueuePriorityLane {
     }
 
     boolean isReady(long number) {
-        int at = chunkAtOrBefore(number);
-        int index = at < 0 ? -1 : chunks.get(at).indexOf(number);
-        return index >= 0 && chunks.get(at).state(index) == QueueEntryState.READY;
+        QueueEntryChunk chunk = chunks.chunkAt(number);
+        int index = chunk == null ? -1 : chunk.indexOf(number);
+        return index >= 0 && chunk.state(index) == QueueEntryState.READY;
     }
 
     void lock(QueueEntryChunk chunk, int index) {
@@ -275,10 +266,8 @@ final class QueuePriorityLane {
     void requeue(QueueEntryChunk chunk, int index) {
         beginChange(chunk, index);
         chunk.changeState(index, QueueEntryState.READY);
-        if (isBehindCursor(chunk, index) && chunk.group(index) == MessageGroupKey.NONE) {
+        if (isBehindCursor(chunk, index)) {
             addReturned(chunk.number(index));
-        } else if (isBehindCursor(chunk, index)) {
-            addSkipped(chunk, index);
         }
         scheduleDeadline(chunk, index);
         endChange(chunk, index);
@@ -312,30 +301,27 @@ final class QueuePriorityLane {
 
     /** Skips the message that was found last, because its group is busy. */
     void skip(QueueEntryChunk chunk, int index) {
-        if (hasReturned() && returned.peek() == chunk.number(index)) {
-            returned.removeFirst();
-        } else {
+        if (chunk == cursorChunk && index == cursorIndex) {
             cursorIndex++;
+        } else {
+            returned.removeThrough(chunk.number(index));
         }
-        addSkipped(chunk, index);
-    }
-
-    private boolean hasReturned() {
-        return returned != null && !returned.isEmpty();
-    }
-
-    private void addReturned(long number) {
-        if (returned == null) {
-            returned = new LongHeap();
-        }
-        returned.add(number);
-    }
-
-    private void addSkipped(QueueEntryChunk chunk, int index) {
         if (skipped == null) {
             skipped = new BusyGroupSkippedMessages(this::isReady);
         }
         skipped.add(MessageGroupKey.key(chunk.group(index)), chunk.number(index));
+    }
+
+    /** Whether a message with a lower number may have been requeued. */
+    boolean hasReturnedBefore(long number) {
+        return returned != null && !returned.isEmpty() && returned.first() < number;
+    }
+
+    private void addReturned(long number) {
+        if (returned == null) {
+            returned = new MessageNumberRanges();
+        }
+        returned.add(number);
     }
 
     /** Whether a skipped message may still be ready. */
@@ -366,18 +352,7 @@ final class QueuePriorityLane {
 
     /** Ensures that the chunk is scheduled no later than this entry's deadline. */
     void scheduleDeadline(QueueEntryChunk chunk, int index) {
-        deadlines.schedule(chunk, chunk.deadlineMs(index));
-    }
-
-    /** Ensures that the chunk is scheduled no later than the earliest deadline of its entries. */
-    void scheduleDeadline(QueueEntryChunk chunk) {
-        if (chunk.mayHaveDeadlines()) {
-            long earliestMs = QueueChunkDeadlineHeap.NEVER;
-            for (int i = 0; i < chunk.size(); i++) {
-                earliestMs = Math.min(earliestMs, chunk.deadlineMs(i));
-            }
-            deadlines.schedule(chunk, earliestMs);
-        }
+        deadlines.schedule(chunk, QueueEntryDeadlines.deadlineMs(chunk, index));
     }
 
     /** Whether the cursor has already passed this entry. */
@@ -391,6 +366,7 @@ final class QueuePriorityLane {
     void remove(QueueEntryChunk chunk, int index) {
         beginChange(chunk, index);
         chunk.changeState(index, QueueEntryState.GONE);
+        compactor.offer(chunk);
         dropIfDead(chunk);
         endChange(chunk, index);
     }
@@ -400,54 +376,21 @@ final class QueuePriorityLane {
             return;
         }
         deadlines.remove(chunk);
+        compactor.remove(chunk);
         if (chunk == cursorChunk && isSpent(chunk)) {
             advanceCursorChunk();
         } else if (chunk != cursorChunk && !mayGrow(chunk)) {
-            int at = chunkIndex(chunk);
-            if (at >= 0) {
-                chunks.remove(at);
-                updateLast();
-            }
+            chunks.remove(chunk);
+            updateLast();
         }
     }
 
     private boolean mayGrow(QueueEntryChunk chunk) {
-        return !chunk.isFull() && chunk == last && !isSpent(chunk);
+        return chunk == last && !isFull(chunk) && !isSpent(chunk);
     }
 
     private static boolean isSpent(QueueEntryChunk chunk) {
         return chunk.liveCount() == 0 && chunk.size() >= SPENT_COUNT;
-    }
-
-    /** The index of the last chunk that starts at or before a number, or -1. */
-    private int chunkAtOrBefore(long number) {
-        int low = -1;
-        int high = chunks.size() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >> 1;
-            if (chunks.get(middle).firstNumber() <= number) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
-    }
-
-    private int chunkIndex(QueueEntryChunk chunk) {
-        int at = chunkAtOrBefore(chunk.firstNumber());
-        return at >= 0 && chunks.get(at) == chunk ? at : -1;
-    }
-
-    /** The chunk that contains or would contain a number, or null if there are no chunks. */
-    QueueEntryChunk chunkAt(long number) {
-        return chunks.isEmpty() ? null : chunks.get(Math.max(0, chunkAtOrBefore(number)));
-    }
-
-    /** The first chunk that starts after a number, or null. */
-    QueueEntryChunk chunkAfter(long number) {
-        int at = chunkAtOrBefore(number) + 1;
-        return at < chunks.size() ? chunks.get(at) : null;
     }
 
     /**
@@ -467,9 +410,5 @@ final class QueuePriorityLane {
             left -= chunk.size();
         }
         return left <= 0 && moveCursorToReady() ? cursorChunk.number(cursorIndex) : 0;
-    }
-
-    void forEachChunk(Consumer<QueueEntryChunk> visitor) {
-        chunks.forEach(visitor);
     }
 }

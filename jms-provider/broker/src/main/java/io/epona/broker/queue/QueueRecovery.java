@@ -29,10 +29,55 @@ public final class QueueRecovery {
      */
     public void restore(
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
-        if (queue.lane(priority).restore(messageNumber, position, length, expirationMs, dueMs, traits)) {
+        if (restore(queue.lane(priority), messageNumber, position, length, expirationMs, dueMs, traits)) {
             queue.messageCount++;
             queue.byteCount += length;
         }
+    }
+
+    /** @return whether the message was absent */
+    private boolean restore(
+            QueuePriorityLane lane, long number, long position, int length, long expirationMs, long dueMs, int traits) {
+        if (lane.last() == null || number > lane.last().lastNumber()) {
+            lane.append(number, position, length, expirationMs, dueMs, traits);
+            return true;
+        }
+        int at = lane.chunks().indexAtOrBefore(number);
+        if (at < 0) {
+            // A chunk's first number never decreases: a running checkpoint would consider the chunk written.
+            lane.addChunk(++at, new QueueEntryChunk(lane));
+        }
+        QueueEntryChunk chunk = lane.chunks().get(at);
+        int index = chunk.indexOf(number);
+        if (index >= 0) {
+            return chunk.replace(index, position, length, expirationMs, dueMs, traits);
+        }
+        chunk = makeRoom(lane, at, number);
+        index = chunk.indexAfter(number);
+        chunk.insert(index, number, position, length, expirationMs, traits);
+        if (dueMs != 0) {
+            chunk.delay(index, dueMs);
+        }
+        return true;
+    }
+
+    /** Frees a slot in the chunk at an index, or splits it. Returns the chunk into which the number belongs. */
+    private QueueEntryChunk makeRoom(QueuePriorityLane lane, int at, long number) {
+        QueueEntryChunk chunk = lane.chunks().get(at);
+        chunk.resetSlots();
+        if (lane.isFull(chunk) && chunk.liveCount() < chunk.size() - 1) {
+            lane.compact(chunk);
+            chunk.resetSlots();
+        }
+        if (!lane.isFull(chunk)) {
+            return chunk;
+        }
+        QueueEntryChunk upper = chunk.split();
+        lane.addChunk(at + 1, upper);
+        if (chunk.heapIndex() != QueueChunkDeadlineHeap.NOT_IN_HEAP) {
+            QueueEntryDeadlines.schedule(queue.deadlines, upper);
+        }
+        return number > upper.firstNumber() ? upper : chunk;
     }
 
     /** Restores the delivery count and, unless 0, the redelivery time of a requeued message, if it is present. */
@@ -43,20 +88,22 @@ public final class QueueRecovery {
         }
     }
 
-    /** Removes the message with this number, if it is present. */
+    /** Removes the message with this number, if it is present. Indexes of other entries may change. */
     public void removeNumber(long messageNumber) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
             queue.removeEntry(lane.foundChunk(), lane.foundIndex());
+            queue.compactor.run();
         }
     }
 
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
+        nameless.compactor.compactAllBut(0);
         System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
-                lane.moveTo(queue, queue.deadlines);
+                lane.moveTo(queue, queue.deadlines, queue.compactor);
             }
         }
         queue.messageCount = nameless.messageCount;
@@ -72,11 +119,23 @@ public final class QueueRecovery {
         queue.delayedCount = 0;
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
-                queue.delayedCount += lane.rewind(nowMs);
+                lane.rewind();
+                lane.chunks().forEach(chunk -> releaseDue(chunk, nowMs));
             }
         }
         if (isGrouped && queue.messageCount > 0) {
             queue.forEach(MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue::wake)::restore);
         }
+    }
+
+    private void releaseDue(QueueEntryChunk chunk, long nowMs) {
+        for (int i = 0; i < chunk.size() && chunk.mayHaveDeadlines(); i++) {
+            if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
+                chunk.changeState(i, QueueEntryState.READY);
+            } else if (chunk.state(i) == QueueEntryState.DELAYED) {
+                queue.delayedCount++;
+            }
+        }
+        QueueEntryDeadlines.schedule(queue.deadlines, chunk);
     }
 }

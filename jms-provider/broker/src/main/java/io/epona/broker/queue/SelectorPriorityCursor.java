@@ -4,18 +4,18 @@ import java.util.function.LongPredicate;
 
 /**
  * A selective consumer's position in one lane. The cursor has examined every message up to a number, and none of those
- * that are ready matches, except for messages requeued since. These wait in a heap to be examined again, so nothing
- * else is scanned twice.
+ * that are ready matches, except for messages requeued since. Their numbers are noted, and they are examined
+ * again.
  */
 final class SelectorPriorityCursor {
     private final QueuePriorityLane lane;
     private final QueueEntryFilter filter;
     private final LongPredicate isFree;
-    private final LongHeap returned = new LongHeap();
+    private final MessageNumberRanges returned = new MessageNumberRanges();
     /** Matching messages that were skipped because their groups were busy; null until the first one. */
     private BusyGroupSkippedMessages skipped;
 
-    /** The next entry to examine. The chunk is null before the first one. */
+    /** The next entry to examine. The chunk is null if it has to be looked up. */
     private QueueEntryChunk chunk;
 
     private int index;
@@ -46,17 +46,13 @@ final class SelectorPriorityCursor {
      * identify it, and the caller must deliver it. If there is none, the turn records why.
      */
     boolean find(QueueDispatchTurn turn) {
-        while (!returned.isEmpty()) {
-            if (isStopped(turn)) {
+        while (lane.findReadyIn(returned)) {
+            if (isStopped(turn) || isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
                 return false;
             }
-            boolean isThere = lane.find(returned.peek());
-            if (isThere && isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
-                return false;
-            }
-            returned.removeFirst();
+            returned.removeThrough(returned.first());
             turn.budget().chargeEntry();
-            if (isThere && isWanted(turn, lane.foundChunk(), lane.foundIndex()) && isGroupAvailable()) {
+            if (isWanted(turn, lane.foundChunk(), lane.foundIndex()) && isGroupAvailable()) {
                 return true;
             }
         }
@@ -127,23 +123,12 @@ final class SelectorPriorityCursor {
     }
 
     private boolean hasNext() {
-        if (chunk == null || isChunkReused()) {
-            chunk = lane.chunkAfter(lastScannedNumber);
-            index = 0;
-        } else if (index == chunk.size()) {
-            // The chunk may still grow, or may have been dropped in the meantime.
-            QueueEntryChunk next = lane.chunkAfter(lastScannedNumber);
-            if (next != null) {
-                chunk = next;
-                index = 0;
-            }
+        // Since the last call, the chunk may have grown, or may have been compacted, dropped or reused.
+        if (chunk == null || index == 0 || index >= chunk.size() || chunk.number(index - 1) != lastScannedNumber) {
+            chunk = lane.chunks().chunkBeyond(lastScannedNumber);
+            index = chunk == null ? 0 : chunk.indexAfter(lastScannedNumber);
         }
-        return chunk != null && index < chunk.size();
-    }
-
-    /** Whether the chunk was cleared and reused for newer messages. */
-    private boolean isChunkReused() {
-        return index > chunk.size() || index > 0 && chunk.number(index - 1) > lastScannedNumber;
+        return chunk != null;
     }
 
     private boolean isWanted(QueueDispatchTurn turn, QueueEntryChunk candidate, int at) {

@@ -8,6 +8,7 @@ import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueChunkDeadlineHeap;
+import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.schedule.CronScheduleRegistry;
 import io.epona.broker.store.DuplicateSendDetector;
@@ -51,8 +52,14 @@ public record BrokerState(
         JournalReferenceCounts references = new JournalReferenceCounts();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
         SendDestinationRegistry targets = new SendDestinationRegistry(policies, clock);
-        DestinationRegistry destinations =
-                new DestinationRegistry(effects, onWork, deadlines, policies, targets, isAutoCreated);
+        DestinationRegistry destinations = new DestinationRegistry(
+                effects,
+                onWork,
+                deadlines,
+                new SparseChunkCompactor(settings.chunkCapacity()),
+                policies,
+                targets,
+                isAutoCreated);
         SentMessageRouter publisher =
                 new SentMessageRouter(destinations, effects, memory, references, settings.isDurable(), clock);
         MessageHistoryMetadata history =

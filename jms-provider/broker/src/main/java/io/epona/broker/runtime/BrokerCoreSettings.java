@@ -1,5 +1,7 @@
 package io.epona.broker.runtime;
 
+import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -20,6 +22,7 @@ import io.epona.protocol.Protocol;
  * @param maxHeartbeatMs the upper bound of the heartbeat interval
  * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
  * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every run
+ * @param chunkCapacity how many entries a chunk of a queue holds; see {@link SparseChunkCompactor}
  */
 public record BrokerCoreSettings(
         Limits limits,
@@ -31,7 +34,8 @@ public record BrokerCoreSettings(
         XaSettings transactions,
         int maxHeartbeatMs,
         long heapBudget,
-        int rejectionLimit) {
+        int rejectionLimit,
+        int chunkCapacity) {
 
     /** The maximum heartbeat interval, whatever a client requests. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
@@ -69,7 +73,8 @@ public record BrokerCoreSettings(
                 transactions,
                 MAX_HEARTBEAT_MS,
                 Budgets.UNLIMITED.heap(),
-                REJECTION_LIMIT);
+                REJECTION_LIMIT,
+                QueueEntryChunk.CAPACITY);
     }
 
     /** Returns a copy with another heap budget. */
@@ -84,7 +89,8 @@ public record BrokerCoreSettings(
                 transactions,
                 maxHeartbeatMs,
                 bytes,
-                rejectionLimit);
+                rejectionLimit,
+                chunkCapacity);
     }
 
     /** Returns a copy that remembers another number of rejections. */
@@ -99,7 +105,24 @@ public record BrokerCoreSettings(
                 transactions,
                 maxHeartbeatMs,
                 heapBudget,
-                limit);
+                limit,
+                chunkCapacity);
+    }
+
+    /** Returns a copy whose queues have smaller chunks, so that a few messages fill several. */
+    public BrokerCoreSettings withChunkCapacity(int capacity) {
+        return new BrokerCoreSettings(
+                limits,
+                resumeGraceMs,
+                isDurable,
+                durability,
+                destinations,
+                users,
+                transactions,
+                maxHeartbeatMs,
+                heapBudget,
+                rejectionLimit,
+                capacity);
     }
 
     /**

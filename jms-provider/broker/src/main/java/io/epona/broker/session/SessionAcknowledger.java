@@ -13,9 +13,6 @@ import java.util.Collection;
 
 /** Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop only. */
 public final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
-    /** The scratch list is shrunk after a range of more messages than this. */
-    private static final int KEPT_CAPACITY = 64 * 1024;
-
     private final Int2ObjectHashMap<BrokerConsumer> consumers;
     private final BrokerConsumerRegistry connectionConsumers;
     private final SessionConfirmationSender confirmer;
@@ -77,14 +74,12 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         MessageQueue queue = consumer.queue();
         removed.clear();
         consumer.takeInFlight(
-                range.from(), range.to(), (chunk, index) -> deliveries.remove(queue, chunk, index, removed));
+                range.from(),
+                range.to(),
+                (chunk, index) -> deliveries.removal().removeInGroup(queue, chunk, index, removed));
         consumer.onAcknowledged(range, endsGroup ? range.to() - range.from() + 1 : 0);
         if (!removed.isEmpty()) {
             effects.messagesRemoved(queue.number(), removed, endsGroup);
-        }
-        if (removed.size() > KEPT_CAPACITY) {
-            removed.clear();
-            removed.trimToSize();
         }
         connectionConsumers.removeIfSettled(consumer);
     }

@@ -245,7 +245,7 @@ public final class XaBranchCompleter {
 
     private void remove(MessageQueue queue, XaLockedMessages messages) {
         LongArrayList removed = new LongArrayList();
-        messages.forEach((chunk, index) -> removal.remove(queue, chunk, index, removed));
+        messages.forEach((chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
         space.stores().effects().messagesRemoved(queue.number(), removed, false);
     }
 

@@ -11,6 +11,7 @@ import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.queue.ReclaimedMessageLocks;
+import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.BrokerGeneratedMessageEncoder;
@@ -72,8 +73,14 @@ class BacklogIndexTest {
 
         Run(long seed) {
             random = new Random(seed);
-            DestinationRegistry destinations =
-                    new DestinationRegistry(null, each -> {}, new QueueChunkDeadlineHeap(), policies, targets, true);
+            DestinationRegistry destinations = new DestinationRegistry(
+                    null,
+                    each -> {},
+                    new QueueChunkDeadlineHeap(),
+                    new SparseChunkCompactor(),
+                    policies,
+                    targets,
+                    true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);

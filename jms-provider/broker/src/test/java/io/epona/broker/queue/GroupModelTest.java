@@ -40,8 +40,8 @@ class GroupModelTest {
     private static final class Run {
         private final Random random;
         private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
-        private final MessageQueue queue =
-                new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
+        private final SparseChunkCompactor compactor;
+        private final MessageQueue queue;
         private final TreeMap<Long, Place> places = new TreeMap<>();
         private final List<Reader> readers = new ArrayList<>();
         private final List<Runnable> branch = new ArrayList<>();
@@ -52,6 +52,9 @@ class GroupModelTest {
         Run(long seed) {
             random = new Random(seed);
             groupCount = 1 + random.nextInt(20);
+            compactor =
+                    new SparseChunkCompactor(random.nextBoolean() ? QueueEntryChunk.CAPACITY : 4 << random.nextInt(3));
+            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, compactor);
         }
 
         private final class Reader implements ConsumerDeliverySender {
@@ -104,7 +107,8 @@ class GroupModelTest {
                         if (outcome == 0) {
                             chunk.holdGroup(index);
                             places.put(number, places.get(number).now(QueueEntryState.LOCKED, null));
-                            branch.add(() -> end(chunk, index, random.nextBoolean()));
+                            int handle = chunk.handle(index);
+                            branch.add(() -> end(chunk, chunk.resolve(handle), random.nextBoolean()));
                         } else {
                             end(chunk, index, true);
                         }
@@ -196,6 +200,7 @@ class GroupModelTest {
             } else {
                 nowMs += random.nextInt(10);
             }
+            compactor.run();
             if (random.nextInt(3) > 0) {
                 dispatch();
             }

@@ -16,7 +16,8 @@ class GroupedQueueTest {
     private static final boolean LAST = true;
 
     private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
-    private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines);
+    private final MessageQueue queue =
+            new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new SparseChunkCompactor());
     private long lastNumber;
 
     /** A consumer and its in-flight messages, by delivery id. */

@@ -170,6 +170,8 @@ final class BrokerSimulation implements ModelTestFaultDriver {
 
     @Override
     public void checkHealth() {
+        coverage.isCompactedInRecovery |= broker.recoveryCompactionCount() > 0;
+        coverage.isCompactedWhileServing |= broker.core().chunkCompactionCount() > broker.recoveryCompactionCount();
         List<String> discrepancies = broker.core().audit();
         ModelViolation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);
         ModelViolation.unless(broker.core().failedRequestCount() == 0, "request has failed", () -> "see the log");

@@ -68,6 +68,8 @@ class CoreSimulationTest {
             assertEquals(EnumSet.complementOf(EnumSet.of(BranchVerb.NULL_VAL)), coverage.verbs);
             assertNotEquals(0, coverage.compressedCount, "no compressed message was delivered");
             assertEquals(Set.of(false, true), coverage.batchRecords, "batches must be both added and relocated");
+            assertTrue(coverage.isCompactedWhileServing, "no sparse chunk was compacted");
+            assertTrue(coverage.isCompactedInRecovery, "no sparse chunk was compacted during recovery");
         }
     }
 

@@ -56,6 +56,7 @@ final class SimulatedNode implements DurabilityListener {
     private Journal journal;
     private BrokerCore core;
     private long nowMs = START_MS;
+    private long recoveryCompactionCount;
     private int socketCount;
     private boolean isDurableDue;
     private boolean isDiskFull;
@@ -87,6 +88,7 @@ final class SimulatedNode implements DurabilityListener {
             }
             throw new AssertionError("broker does not start: " + e, e);
         }
+        recoveryCompactionCount = core.chunkCompactionCount();
         core.setReloader(onDone -> {
             core.changeUsers(settings.core().users());
             onDone.accept(null);
@@ -317,6 +319,11 @@ final class SimulatedNode implements DurabilityListener {
 
     BrokerCore core() {
         return core;
+    }
+
+    /** How many chunks the last recovery has compacted. */
+    long recoveryCompactionCount() {
+        return recoveryCompactionCount;
     }
 
     Journal journal() {

@@ -1,5 +1,6 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
@@ -70,7 +71,10 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
                 .spareSegments(random.nextInt(3))
                 .clock(() -> Instant.ofEpochMilli(clock.time()))
                 .build();
-        return new SimulatedSettings(core, journal, oneOf(random, 0, 400_000), oneOf(random, 1, 4, 200));
+        int diskLatencyNs = oneOf(random, 0, 400_000);
+        int pipelineOneIn = oneOf(random, 1, 4, 200);
+        int chunkCapacity = oneOf(random, 4, 8, 32, QueueEntryChunk.CAPACITY);
+        return new SimulatedSettings(core.withChunkCapacity(chunkCapacity), journal, diskLatencyNs, pipelineOneIn);
     }
 
     /** A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict. */

@@ -20,6 +20,11 @@ final class WireCoverage {
     /** The values of {@code relocated} in the batch records that were seen in a journal. */
     final Set<Boolean> batchRecords = new TreeSet<>();
 
+    /** Whether a sparse chunk was compacted during recovery, and whether one was while the broker was serving. */
+    boolean isCompactedInRecovery;
+
+    boolean isCompactedWhileServing;
+
     final Set<String> properties = new TreeSet<>();
     final Set<BranchVerb> verbs = EnumSet.noneOf(BranchVerb.class);
 
