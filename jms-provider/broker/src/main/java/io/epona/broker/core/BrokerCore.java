@@ -135,7 +135,7 @@ public final class BrokerCore {
         MessageRemover removal = new MessageRemover(state.stores());
         DeliveryStatistics traffic = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
-                policies, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
+                journal, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
         RedeliveryHandler returns = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
         DeliveryScheduler deliveries = new DeliveryScheduler(
@@ -145,7 +145,8 @@ public final class BrokerCore {
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
         BacklogIndexUpdater backlogIndexer =
                 new BacklogIndexUpdater(backlogs, deliveries, state.publisher(), state.effects(), clock);
-        MessageDeadlineTimer dueMessages = new MessageDeadlineTimer(deadlines, expiry, loop, clock);
+        MessageDeadlineTimer dueMessages =
+                new MessageDeadlineTimer(deadlines, expiry, returns, deadLetters, loop, clock);
         this.service = sessionDependencies(
                 settings,
                 new AccessControl(settings.users(), new LoginFailureBackoff(clock)),

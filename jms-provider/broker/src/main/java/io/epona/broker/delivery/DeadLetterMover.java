@@ -14,6 +14,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,10 @@ import java.util.Map;
 public final class DeadLetterMover {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DeadLetterMover.class);
 
+    /** The journal buffers records until they are durable, and one rollback can dead-letter a whole backlog. */
+    private static final int MAX_PENDING_BYTES = 1024 * 1024;
+
+    private final Journal journal;
     private final DestinationPolicyResolver policies;
     private final DeadLetterRoutes routes;
     private final DestinationRegistry destinations;
@@ -39,15 +44,21 @@ public final class DeadLetterMover {
     private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList removed = new LongArrayList();
 
+    /** How much was written since the moves were last known to be durable, and where the last of them starts. */
+    private long pendingBytes;
+
+    private long lastMovePosition;
+
     public DeadLetterMover(
-            DestinationPolicyResolver policies,
+            Journal journal,
             DestinationRegistry destinations,
             SentMessageRouter publisher,
             MessageRemover removal,
             ProducerThrottle throttle,
             DeliveryStatistics traffic,
             QueuedMessageReader reader) {
-        this.policies = policies;
+        this.journal = journal;
+        this.policies = destinations.policies();
         this.routes = new DeadLetterRoutes(policies);
         this.destinations = destinations;
         this.publisher = publisher;
@@ -82,7 +93,9 @@ public final class DeadLetterMover {
         /** No queue is configured: the caller must remove the message. */
         TO_BE_DROPPED,
         /** The message stays: there is no room for it now, or it is corrupt and will be quarantined. */
-        TO_BE_KEPT
+        TO_BE_KEPT,
+        /** The message stays, undeliverable, until the mover is no longer {@linkplain #isSaturated saturated}. */
+        TO_BE_DEFERRED
     }
 
     DeliveryPolicy policy(MessageQueue queue) {
@@ -91,6 +104,14 @@ public final class DeadLetterMover {
 
     DeadLetterRoutes routes() {
         return routes;
+    }
+
+    /** Whether further moves must wait for the earlier ones to be durable, which starts a duty cycle. */
+    boolean isSaturated() {
+        if (pendingBytes > 0 && journal.durablePosition() > lastMovePosition) {
+            pendingBytes = 0;
+        }
+        return pendingBytes >= MAX_PENDING_BYTES;
     }
 
     /** Dead-letters a message that has expired or reached its delivery limit. No consumer may still hold it. */
@@ -114,7 +135,7 @@ public final class DeadLetterMover {
         long logEnd = traffic.trace().logEnd();
         DeadLetterOutcome outcome =
                 target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
-        if (outcome != DeadLetterOutcome.TO_BE_KEPT) {
+        if (outcome == DeadLetterOutcome.MOVED || outcome == DeadLetterOutcome.TO_BE_DROPPED) {
             traffic.trace().onLeft(queue, number, cause.label(), logEnd);
             traffic.onDeadLettered(queue, cause);
         }
@@ -125,6 +146,9 @@ public final class DeadLetterMover {
             MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
         if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
             return DeadLetterOutcome.TO_BE_KEPT;
+        }
+        if (isSaturated()) {
+            return DeadLetterOutcome.TO_BE_DEFERRED;
         }
         if (destinations.findQueue(target) == null
                 && !throttle.heap().tryCharge(HeapBudget.Use.DRAINING, ObjectSizeEstimates.ofDestination(target))) {
@@ -157,10 +181,15 @@ public final class DeadLetterMover {
         StoredMessage message = reader.current();
         describe(queue, chunk, index, message, properties);
         StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
+        long position = journal.appendPosition();
         publisher.store(List.of(target), copy, null, !MessageRemover.isRecorded(queue, chunk, index));
         removed.clear();
         removal.remove(queue, chunk, index, removed);
         removal.record(queue, removed, true);
+        if (journal.appendPosition() > position) {
+            pendingBytes += journal.appendPosition() - position;
+            lastMovePosition = position;
+        }
     }
 
     private void describe(

@@ -43,6 +43,11 @@ public final class ExpiredMessageHandler implements QueueEntryVisitor {
             }
             case TO_BE_DROPPED -> removal.remove(queue, chunk, index, dropped);
             case TO_BE_KEPT -> QueueEntryDeadlines.keepExpired(queue, chunk, index, nowMs + RETRY_MS);
+            case TO_BE_DEFERRED -> {
+                if (chunk.dueMs(index) == 0) {
+                    queue.delay(chunk, index, chunk.expirationMs(index));
+                }
+            }
             default -> throw new IllegalStateException("queue=" + queue.name());
         }
     }

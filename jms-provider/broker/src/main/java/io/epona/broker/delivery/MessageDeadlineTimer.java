@@ -8,8 +8,8 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Releases delayed messages and expires messages when their deadlines pass. One timer serves all of them, and none is
- * set while there is no deadline.
+ * Releases delayed messages and expires messages when their deadlines pass, and dead-letters those that were deferred.
+ * One timer serves all of them, and none is set while there is no deadline.
  */
 public final class MessageDeadlineTimer {
     /** How many chunks one duty cycle processes. */
@@ -25,22 +25,31 @@ public final class MessageDeadlineTimer {
 
     private final QueueChunkDeadlineHeap deadlines;
     private final ExpiredMessageHandler expiry;
+    private final RedeliveryHandler redelivery;
+    private final DeadLetterMover deadLetters;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private BrokerEventLoop.Timer timer;
     private long timerMs = NO_TIMER;
 
     public MessageDeadlineTimer(
-            QueueChunkDeadlineHeap deadlines, ExpiredMessageHandler expiry, BrokerEventLoop loop, EpochClock clock) {
+            QueueChunkDeadlineHeap deadlines,
+            ExpiredMessageHandler expiry,
+            RedeliveryHandler redelivery,
+            DeadLetterMover deadLetters,
+            BrokerEventLoop loop,
+            EpochClock clock) {
         this.deadlines = deadlines;
         this.expiry = expiry;
+        this.redelivery = redelivery;
+        this.deadLetters = deadLetters;
         this.loop = loop;
         this.clock = clock;
     }
 
     /** Processes a bounded number of due chunks. */
     public void release() {
-        if (deadlines.nextMs() == QueueChunkDeadlineHeap.NEVER) {
+        if (deadlines.nextMs() == QueueChunkDeadlineHeap.NEVER || deadLetters.isSaturated()) {
             return;
         }
         long nowMs = clock.time();
@@ -51,17 +60,25 @@ public final class MessageDeadlineTimer {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else {
                 expiry.begin(nowMs);
-                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, expiry);
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, (due, index) -> onLeaving(due, index, nowMs));
                 expiry.end(queue);
             }
-            chunk = left > 1 ? deadlines.pollDue(nowMs) : null;
+            chunk = left > 1 && !deadLetters.isSaturated() ? deadlines.pollDue(nowMs) : null;
+        }
+    }
+
+    private void onLeaving(QueueEntryChunk chunk, int index, long nowMs) {
+        if (chunk.isExpired(index, nowMs)) {
+            expiry.onEntry(chunk, index);
+        } else {
+            redelivery.deadLetterDeferred(chunk, index);
         }
     }
 
     /** Called at the end of a duty cycle. Ensures that another one starts when the next message is due. */
     public void arm() {
         long nextMs = deadlines.nextMs();
-        if (nextMs == QueueChunkDeadlineHeap.NEVER) {
+        if (nextMs == QueueChunkDeadlineHeap.NEVER || deadLetters.isSaturated()) {
             return;
         }
         long nowMs = clock.time();

@@ -171,6 +171,8 @@ public final class QueueOverflowEvictor {
                 break;
             } else if (backlog.limits().atLimit() == AtLimit.DROP_OLDEST) {
                 drop(owner.queue(), chunk, index);
+            } else if (deadLetters.isSaturated()) {
+                return Result.DEFERRED;
             } else {
                 target = target == null ? deadLetters.routes().overflowQueue(backlog.destination()) : target;
                 if (target.isEmpty() || !deadLetters.evict(owner.queue(), chunk, index, target, nowMs)) {

@@ -4,6 +4,7 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.store.JournalEffectWriter;
@@ -131,21 +132,45 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         return policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());
     }
 
+    /** Dead-letters a ready message that had to wait for its turn, unless the delivery limit was raised meanwhile. */
+    void deadLetterDeferred(QueueEntryChunk chunk, int index) {
+        queue = MessageQueue.of(chunk);
+        nowMs = clock.time();
+        if (deadLetters.routes().limitsDeliveries(queue.fullName())
+                && chunk.deliveryCount(index) >= deadLetters.policy(queue).maxDeliveries()) {
+            dropped.clear();
+            long dueMs = deadLetter(chunk, index, 0);
+            removal.record(queue, dropped, true);
+            if (dueMs != 0) {
+                queue.delay(chunk, index, dueMs);
+            }
+        }
+    }
+
+    /** @return the due time of a message that stays, or 0 if it has left the queue */
+    private long deadLetter(QueueEntryChunk chunk, int index, long delayMs) {
+        DeadLetterMover.DeadLetterCause cause = DeadLetterMover.DeadLetterCause.MAX_DELIVERIES;
+        return switch (deadLetters.deadLetter(queue, chunk, index, cause, nowMs)) {
+            case MOVED -> 0;
+            case TO_BE_DROPPED -> {
+                removal.remove(queue, chunk, index, dropped);
+                yield 0;
+            }
+            case TO_BE_KEPT -> nowMs + Math.max(delayMs, RETRY_MS);
+            case TO_BE_DEFERRED -> QueueEntryDeadlines.DEAD_LETTER_DUE_MS;
+        };
+    }
+
     private void redeliver(QueueEntryChunk chunk, int index, boolean isCertain) {
         int count = chunk.deliveryCount(index);
         long delayMs = isCertain && policy.redeliveryDelayMs() > 0 ? delayMs(chunk.number(index), count) : 0;
+        long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
         if (isCertain && mayDeadLetter && count >= policy.maxDeliveries()) {
-            DeadLetterMover.DeadLetterOutcome outcome =
-                    deadLetters.deadLetter(queue, chunk, index, DeadLetterMover.DeadLetterCause.MAX_DELIVERIES, nowMs);
-            if (outcome == DeadLetterMover.DeadLetterOutcome.TO_BE_DROPPED) {
-                removal.remove(queue, chunk, index, dropped);
-            }
-            if (outcome != DeadLetterMover.DeadLetterOutcome.TO_BE_KEPT) {
+            dueMs = deadLetter(chunk, index, delayMs);
+            if (dueMs == 0) {
                 return;
             }
-            delayMs = Math.max(delayMs, RETRY_MS);
         }
-        long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
         if (MessageRemover.isRecorded(queue, chunk, index) && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
             returned.add(chunk.number(index), count, dueMs);
         }

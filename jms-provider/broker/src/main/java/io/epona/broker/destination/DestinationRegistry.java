@@ -74,6 +74,10 @@ public final class DestinationRegistry {
         return records;
     }
 
+    public DestinationPolicyResolver policies() {
+        return policies;
+    }
+
     public SparseChunkCompactor sparseChunks() {
         return sparseChunks;
     }

@@ -2,6 +2,12 @@ package io.epona.broker.queue;
 
 /** Handles the deadlines of delayed and expiring queue entries, and reschedules such entries. */
 public final class QueueEntryDeadlines {
+    /**
+     * The due time of a requeued message that has reached its delivery limit, and waits for its turn to be dead-lettered.
+     * It is journaled like any other due time.
+     */
+    public static final long DEAD_LETTER_DUE_MS = 1;
+
     private QueueEntryDeadlines() {}
 
     /** When an entry becomes due or expires, or {@link QueueChunkDeadlineHeap#NEVER}. */
@@ -22,6 +28,10 @@ public final class QueueEntryDeadlines {
                 && !chunk.isExpired(index, chunk.dueMs(index));
     }
 
+    static boolean isAwaitingDeadLetter(QueueEntryChunk chunk, int index) {
+        return chunk.dueMs(index) == DEAD_LETTER_DUE_MS && chunk.deliveryCount(index) > 0;
+    }
+
     /** Ensures that a chunk is scheduled no later than the earliest deadline of its entries. */
     static void schedule(QueueChunkDeadlineHeap deadlines, QueueEntryChunk chunk) {
         if (chunk.mayHaveDeadlines()) {
@@ -37,20 +47,21 @@ public final class QueueEntryDeadlines {
      * Processes a chunk from {@link QueueChunkDeadlineHeap#pollDue}: makes due messages ready, and schedules the chunk's next
      * deadline.
      *
-     * @param onExpired receives the expired messages, and must remove or delay them
+     * @param onLeaving receives the expired messages, and must remove or delay them; and those that awaited dead-lettering
      */
-    public static void onDeadline(MessageQueue queue, QueueEntryChunk chunk, long nowMs, QueueEntryVisitor onExpired) {
+    public static void onDeadline(MessageQueue queue, QueueEntryChunk chunk, long nowMs, QueueEntryVisitor onLeaving) {
         for (int i = 0; i < chunk.size(); i++) {
             if (deadlineMs(chunk, i) > nowMs) {
                 continue;
             }
+            boolean isDeadLetter = isAwaitingDeadLetter(chunk, i);
             // A message that expires before it is due keeps its due time, also in the expiry queue.
             if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
                 queue.delayedCount--;
                 queue.makeReady(chunk, i);
             }
-            if (chunk.isExpired(i, nowMs)) {
-                onExpired.onEntry(chunk, i);
+            if (isDeadLetter || chunk.isExpired(i, nowMs)) {
+                onLeaving.onEntry(chunk, i);
             }
         }
         queue.deadlines.remove(chunk);

@@ -130,7 +130,8 @@ public final class QueueRecovery {
 
     private void releaseDue(QueueEntryChunk chunk, long nowMs) {
         for (int i = 0; i < chunk.size() && chunk.mayHaveDeadlines(); i++) {
-            if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
+            boolean isDue = chunk.dueMs(i) <= nowMs && !QueueEntryDeadlines.isAwaitingDeadLetter(chunk, i);
+            if (chunk.state(i) == QueueEntryState.DELAYED && isDue) {
                 chunk.changeState(i, QueueEntryState.READY);
             } else if (chunk.state(i) == QueueEntryState.DELAYED) {
                 queue.delayedCount++;

@@ -57,6 +57,7 @@ final class SimulatedNode implements DurabilityListener {
     private BrokerCore core;
     private long nowMs = START_MS;
     private long recoveryCompactionCount;
+    private long mostBufferedBytes;
     private int socketCount;
     private boolean isDurableDue;
     private boolean isDiskFull;
@@ -205,7 +206,9 @@ final class SimulatedNode implements DurabilityListener {
     private boolean runUntil(BooleanSupplier condition, long endNs) {
         int busyTurns = 0;
         while (!condition.getAsBoolean()) {
+            long durablePosition = journal.durablePosition();
             if (turn()) {
+                mostBufferedBytes = Math.max(mostBufferedBytes, journal.appendPosition() - durablePosition);
                 onEvent();
                 if (++busyTurns > MAX_BUSY_TURNS) {
                     throw new AssertionError("broker never rests: logLength=" + journal.logLength());
@@ -319,6 +322,11 @@ final class SimulatedNode implements DurabilityListener {
 
     BrokerCore core() {
         return core;
+    }
+
+    /** The most that the journal has held in memory because it was not durable. */
+    long mostBufferedBytes() {
+        return mostBufferedBytes;
     }
 
     /** How many chunks the last recovery has compacted. */

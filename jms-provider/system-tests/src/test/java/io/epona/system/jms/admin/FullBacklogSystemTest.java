@@ -1,0 +1,168 @@
+package io.epona.system.jms.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.EponaCli;
+import io.epona.testing.Ports;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.Topic;
+import jakarta.jms.TransactionRolledBackRuntimeException;
+import jakarta.jms.XAJMSContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A backlog that fills the heap budget can be received at once, and settled in any way. The broker exits on an {@link
+ * OutOfMemoryError}. {@code -Depona.budgetHeap=128m} runs the test with another heap.
+ */
+class FullBacklogSystemTest {
+    private static final String HEAP = System.getProperty("epona.budgetHeap", "24m");
+    private static final int BATCH = 5_000;
+    private static final long TIMEOUT_MS = 60_000;
+
+    @TempDir
+    private Path directory;
+
+    private CliProcess broker;
+    private String uri;
+    private final int port = Ports.next();
+    private int count;
+
+    private record BranchId(int getFormatId) implements Xid {
+        @Override
+        public byte[] getGlobalTransactionId() {
+            return new byte[] {1};
+        }
+
+        @Override
+        public byte[] getBranchQualifier() {
+            return new byte[] {1};
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException, InterruptedException {
+        broker = CliProcess.startJvm(
+                List.of("-Xmx" + HEAP, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"),
+                EponaCli.class.getName(),
+                "run",
+                "--data",
+                directory.toString(),
+                "--port",
+                Integer.toString(port));
+        uri = broker.awaitReady();
+    }
+
+    @AfterEach
+    void kill() {
+        broker.close();
+        assertTrue(broker.err().stream().noneMatch(line -> line.contains("OutOf")), broker.err()::toString);
+    }
+
+    @Test
+    void shouldRollBackResumeAndDeadLetterAllMessagesOfAQueue() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri);
+                JMSContext context = connect(JMSContext.SESSION_TRANSACTED)) {
+            admin.setQueueProperties(
+                    "deep", true, Map.of("maxDeliveries", "2", "redeliveryDelayMs", "100", "deadLetterQueue", "dead"));
+            Queue deep = context.createQueue("deep");
+            fill(context, deep, false);
+            JMSConsumer consumer = context.createConsumer(deep);
+            receiveAll(consumer);
+            context.rollback();
+            receiveAll(consumer);
+            kill();
+            start();
+            context.rollback();
+
+            receiveAll(context.createConsumer(context.createQueue("dead")));
+            context.commit();
+            assertEquals(0, admin.queue("deep").messages());
+        }
+    }
+
+    @Test
+    void shouldCloseAndCompleteBranchesWithAllGroupsOfASubscription() throws Exception {
+        Topic topic;
+        try (JMSContext context = connect(JMSContext.SESSION_TRANSACTED)) {
+            topic = context.createTopic("deep");
+            context.createSharedDurableConsumer(topic, "all").close();
+            fill(context, topic, true);
+            receiveAll(context.createSharedDurableConsumer(topic, "all"));
+        }
+        try (XAJMSContext context = new EponaXAConnectionFactory(uri).createXAContext()) {
+            XAResource resource = context.getXAResource();
+            JMSConsumer consumer = context.createSharedDurableConsumer(topic, "all");
+            prepareAll(resource, new BranchId(1), consumer);
+            kill();
+            start();
+            resource.rollback(new BranchId(1));
+
+            prepareAll(resource, new BranchId(2), consumer);
+            resource.commit(new BranchId(2), false);
+        }
+        try (EponaAdmin admin = EponaAdmin.connect(uri)) {
+            assertEquals(0, admin.topic("deep").messages());
+        }
+    }
+
+    private void prepareAll(XAResource resource, Xid xid, JMSConsumer consumer) throws Exception {
+        resource.start(xid, XAResource.TMNOFLAGS);
+        receiveAll(consumer);
+        resource.end(xid, XAResource.TMSUCCESS);
+        assertEquals(XAResource.XA_OK, resource.prepare(xid));
+    }
+
+    private JMSContext connect(int mode) {
+        return new EponaConnectionFactory(uri).createContext(mode);
+    }
+
+    /** @param isGrouped whether each message gets a group of its own */
+    private void fill(JMSContext context, Destination destination, boolean isGrouped) {
+        Exception rejection = assertThrows(TransactionRolledBackRuntimeException.class, () -> {
+            while (true) {
+                sendBatch(context, destination, isGrouped);
+                context.commit();
+                count += BATCH;
+            }
+        });
+        assertTrue(rejection.getMessage().contains("heap budget is exhausted"), rejection::getMessage);
+        assertTrue(count > 0);
+    }
+
+    private void sendBatch(JMSContext context, Destination destination, boolean isGrouped) throws JMSException {
+        for (int i = 0; i < BATCH; i++) {
+            Message message = context.createMessage();
+            if (isGrouped) {
+                message.setStringProperty("JMSXGroupID", "g" + (count + i));
+            }
+            context.createProducer().setDisableMessageID(true).send(destination, message);
+        }
+    }
+
+    private void receiveAll(JMSConsumer consumer) {
+        for (int i = 0; i < count; i++) {
+            assertNotNull(consumer.receive(TIMEOUT_MS), broker.err()::toString);
+        }
+    }
+}
