@@ -141,6 +141,19 @@
         <data name="text" id="3" type="shortText" />
     </sbe:message>
 
+    <!-- Fragments of large frames -->
+    <sbe:message name="Fragment" id="190" sinceVersion="16">
+        <field name="session" id="1" type="uint32" />
+        <field name="frameLength" id="2" type="uint32" />
+        <data name="content" id="3" type="data" />
+    </sbe:message>
+    <sbe:message name="FragmentsGranted" id="191" sinceVersion="16">
+        <field name="session" id="1" type="uint32" />
+    </sbe:message>
+    <sbe:message name="FragmentsReceived" id="192" sinceVersion="16">
+        <field name="count" id="1" type="uint32" />
+    </sbe:message>
+
     <!-- Sessions and producers -->
     <sbe:message name="OpenSession" id="10">
         <field name="request" id="1" type="uint32" />

@@ -42,6 +42,12 @@ public final class Protocol {
     /** The first version with compressed message bodies. */
     public static final int COMPRESSION_VERSION = 15;
 
+    /** The first version in which large frames are sent in fragments. */
+    public static final int FRAGMENT_VERSION = 16;
+
+    /** A longer frame is large. */
+    public static final int LARGE_FRAME_LENGTH = 256 * 1024;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -226,6 +226,9 @@ public final class ClientSocketHandler {
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             timer = loop.schedule(heartbeatMs, this::heartbeat);
             peer.onHandshakeComplete();
+            if (version >= Protocol.FRAGMENT_VERSION) {
+                peer.enableFragments(connection.consumers()::sessionOf);
+            }
             frames.welcome(
                     peer,
                     new BrokerFrameEncoder.WelcomeFields(

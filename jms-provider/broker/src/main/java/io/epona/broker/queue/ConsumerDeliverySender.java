@@ -5,6 +5,11 @@ public interface ConsumerDeliverySender {
     /** Whether the transport accepts data now. When it becomes writable again, the consumer must be re-enqueued. */
     boolean isWritable();
 
+    /** Whether the transport accepts this message now. If not, it is no longer {@linkplain #isWritable writable}. */
+    default boolean admits(QueueEntryChunk chunk, int index) {
+        return true;
+    }
+
     /** See {@link CpuCachePrefetcher}. */
     default int prefetch() {
         return 0;

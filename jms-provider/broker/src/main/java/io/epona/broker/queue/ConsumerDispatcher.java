@@ -343,6 +343,9 @@ final class ConsumerDispatcher {
     }
 
     private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        if (!consumer.admits(chunk, index)) {
+            return true;
+        }
         turn.use();
         if (turn.isDamaged(chunk, index)) {
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);

@@ -175,6 +175,15 @@ public final class QueueConsumer {
                 && target.isWritable();
     }
 
+    /** Whether the transport accepts a message that was found for this consumer. If not, it will be found again. */
+    boolean admits(QueueEntryChunk chunk, int index) {
+        boolean isAdmitted = target.admits(chunk, index);
+        if (!isAdmitted && isSelective()) {
+            cursor.onReturned(chunk, index);
+        }
+        return isAdmitted;
+    }
+
     void setAttached(boolean isNowAttached) {
         isAttached = isNowAttached;
     }

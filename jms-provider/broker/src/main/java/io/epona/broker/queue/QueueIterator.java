@@ -64,6 +64,12 @@ public final class QueueIterator {
         return true;
     }
 
+    /** Steps back before the current message. The queue may change until the next call of {@link #next}. */
+    public void stepBack() {
+        number--;
+        chunk = null;
+    }
+
     /** Whether all messages have been visited. */
     public boolean isAtEnd() {
         return priority < 0;

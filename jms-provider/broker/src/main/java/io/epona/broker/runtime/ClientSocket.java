@@ -1,6 +1,7 @@
 package io.epona.broker.runtime;
 
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -31,6 +32,36 @@ public interface ClientSocket {
 
     /** Whether the client reads fast enough for more to be sent. */
     boolean isWritable();
+
+    /** Like {@link #isWritable()}, and the session has no long backlog behind a large frame. */
+    default boolean isWritable(int session) {
+        return isWritable();
+    }
+
+    /** Whether there is memory to send a large message. If not, the socket reports that it is writable when there may be. */
+    default boolean admitsLarge(long messageNumber, int length) {
+        return true;
+    }
+
+    /**
+     * Writes a frame that ends with a large message. All sockets that send the message share one copy.
+     *
+     * @param head the frame up to the message
+     */
+    default void writeLarge(
+            DirectBuffer head, long messageNumber, int checksum, DirectBuffer message, int offset, int length) {
+        MutableDirectBuffer frame = begin(head.capacity() + length);
+        frame.putBytes(offset(), head, 0, head.capacity());
+        frame.putBytes(offset() + head.capacity(), message, offset, length);
+        end(head.capacity() + length);
+    }
+
+    /**
+     * From now on, large frames travel in fragments.
+     *
+     * @param sessionOfConsumer returns 0 for an unknown consumer
+     */
+    default void enableFragments(IntUnaryOperator sessionOfConsumer) {}
 
     /** Whether the socket budget allows a connection on this socket. Administrators have a reserve. */
     default boolean isWithinSocketBudget(boolean isAdministrator) {

@@ -46,6 +46,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private int generation;
     private boolean isClosed;
 
+    /** The generation of the socket that had no memory for the next message; -1 for none. */
+    private int refusedGeneration = -1;
+
     /** Identifies this consumer on its current socket to the encoder; null if it accepts no batches. */
     private Object batchKey;
 
@@ -309,6 +312,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     void requestDispatch() {
+        refusedGeneration = -1;
         consumer.queue().enqueueConsumer(consumer);
     }
 
@@ -385,7 +389,20 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     @Override
     public boolean isWritable() {
         ClientSocket peer = connection.peer();
-        return peer != null && generation == connection.generation() && peer.isWritable();
+        return peer != null
+                && generation == connection.generation()
+                && generation != refusedGeneration
+                && peer.isWritable(session.number());
+    }
+
+    @Override
+    public boolean admits(QueueEntryChunk chunk, int index) {
+        int length = chunk.length(index);
+        if (length <= Protocol.LARGE_FRAME_LENGTH || connection.peer().admitsLarge(chunk.number(index), length)) {
+            return true;
+        }
+        refusedGeneration = generation;
+        return false;
     }
 
     @Override

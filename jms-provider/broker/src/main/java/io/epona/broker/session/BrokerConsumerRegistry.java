@@ -46,6 +46,12 @@ public final class BrokerConsumerRegistry {
         return consumers.get(number);
     }
 
+    /** Returns the number of a consumer's session, or 0 if there is no such consumer. */
+    public int sessionOf(int number) {
+        BrokerConsumer consumer = consumers.get(number);
+        return consumer == null ? 0 : consumer.session().number();
+    }
+
     /** Whether the connection has an open consumer of the given durable queue. */
     boolean isConsuming(MessageQueue queue) {
         return consumersByQueue.get(queue.number()) > 0;

@@ -222,17 +222,16 @@ public final class BrokerFrameEncoder {
 
     /** Sends the iterator's current message to a browser. */
     void browsed(ClientSocket peer, BrowseRequest request, QueueIterator walk, QueuedMessageReader message) {
-        MutableDirectBuffer buffer = peer.begin(
-                HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength() + message.length());
-        browsed.wrapAndApplyHeader(buffer, peer.offset(), header)
+        int headLength = HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength();
+        MutableDirectBuffer buffer = MessageFrames.begin(peer, headLength, message);
+        browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), header)
                 .request(request.request())
                 .session(request.session())
                 .deliveryCount(walk.chunk().deliveryCount(walk.index()) + 1)
                 .messageNumber(walk.number())
                 .checksum(message.checksum());
         browsed.flags().clear().persistent(message.isPersistent());
-        browsed.putMessage(message.buffer(), message.offset(), message.length());
-        peer.end(HEADER + browsed.encodedLength());
+        MessageFrames.end(peer, buffer, headLength, walk.number(), message);
     }
 
     /** Ends a browse response with the cursor for the next request. */

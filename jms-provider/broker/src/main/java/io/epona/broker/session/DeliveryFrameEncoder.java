@@ -68,20 +68,18 @@ final class DeliveryFrameEncoder {
 
         deliveryCount = fields.deliveryCount();
         flags = fields.flags();
-        MutableDirectBuffer buffer = peer.begin(OVERHEAD + message.length());
+        MutableDirectBuffer buffer = MessageFrames.begin(peer, OVERHEAD, message);
         // Allocate the encoders each time: storing each peer's buffer in a long-lived one would make work for the
         // garbage collector.
-        DeliveryEncoder delivery =
-                new DeliveryEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
+        DeliveryEncoder delivery = new DeliveryEncoder()
+                .wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), new MessageHeaderEncoder());
         delivery.consumer(fields.consumer())
                 .deliveryCount(deliveryCount)
                 .deliveryId(fields.deliveryId())
                 .messageNumber(fields.messageNumber())
                 .checksum(message.checksum());
         buffer.putByte(delivery.offset() + DeliveryEncoder.flagsEncodingOffset(), flags);
-        delivery.putMessage(message.buffer(), message.offset(), message.length());
-        peer.end(Protocol.HEADER_LENGTH + delivery.encodedLength());
-
+        MessageFrames.end(peer, buffer, OVERHEAD, fields.messageNumber(), message);
         frame = peer.lastFrame();
     }
 }

@@ -15,6 +15,7 @@ import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
@@ -58,12 +59,20 @@ public final class QueueBrowseHandler {
         long last = request.lastMessage() == 0 ? state.publisher().lastNumber() : request.lastMessage();
         QueueIterator walk = new QueueIterator(queue, last, request.priority(), request.afterMessage());
         int generation = connection.generation();
-        session.afterDurable(peer -> {
-            Consumer<ClientSocket> answer = present -> responses.readOnly(
-                    connection, request.request(), () -> respond(connection, present, request, last, walk, selector));
-            pending.add(new Pending(connection, generation, answer));
-            schedule(0);
-        });
+        session.afterDurable(peer -> enqueue(connection, generation, request, last, walk, selector));
+    }
+
+    private void enqueue(
+            BrokerConnection connection,
+            int generation,
+            BrowseRequest request,
+            long last,
+            QueueIterator walk,
+            MessageSelector selector) {
+        Consumer<ClientSocket> answer = present -> responses.readOnly(
+                connection, request.request(), () -> respond(connection, present, request, last, walk, selector));
+        pending.add(new Pending(connection, generation, request.session(), answer));
+        schedule(0);
     }
 
     private MessageSelector validate(BrokerConnection connection, BrowseRequest request)
@@ -86,14 +95,14 @@ public final class QueueBrowseHandler {
                         .queue();
     }
 
-    private record Pending(BrokerConnection connection, int generation, Consumer<ClientSocket> answer) {
+    private record Pending(BrokerConnection connection, int generation, int session, Consumer<ClientSocket> answer) {
         /** Returns false if the client's socket is not writable. */
         boolean tryAnswer() {
             ClientSocket peer = connection.peer();
             if (peer == null || connection.generation() != generation) {
                 return true;
             }
-            boolean isWritable = peer.isWritable();
+            boolean isWritable = peer.isWritable(session);
             if (isWritable) {
                 answer.accept(peer);
             }
@@ -136,7 +145,17 @@ public final class QueueBrowseHandler {
             if (filter != null && !filter.mayMatch(walk.chunk(), walk.index(), budget)) {
                 continue;
             }
-            budget.chargeMessage(walk.chunk().length(walk.index()), filter == null ? 0 : filter.cost());
+            int length = walk.chunk().length(walk.index());
+            if (length > Protocol.LARGE_FRAME_LENGTH && !peer.admitsLarge(walk.number(), length)) {
+                walk.stepBack();
+                if (count == 0) {
+                    int generation = connection.generation();
+                    loop.schedule(RETRY_MS, () -> enqueue(connection, generation, request, last, walk, selector));
+                    return;
+                }
+                break;
+            }
+            budget.chargeMessage(length, filter == null ? 0 : filter.cost());
             QueuedMessageReader message = deliveries.readForBrowsing(walk.chunk(), walk.index(), selector);
             if (message != null) {
                 if (!connection.supportsCompression()) {

@@ -7,9 +7,11 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.FrameSessions;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.DeliveryBatchEncoder;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -54,6 +56,17 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     @Override
     public void end(int length) {
         frames.end(length);
+        markDirty();
+    }
+
+    @Override
+    public void writeLarge(
+            DirectBuffer head, long messageNumber, int checksum, DirectBuffer message, int offset, int length) {
+        frames.addShared(head, messageNumber, checksum, message, offset, length);
+        markDirty();
+    }
+
+    private void markDirty() {
         if (!isDirty) {
             isDirty = true;
             transport.markDirty(this);
@@ -92,10 +105,29 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public boolean isWritable() {
-        boolean isWritable =
-                !isClosed && backpressure.admits(this, isDirty) && frames.length() < MAX_BUFFERED && link.isWritable();
+        boolean isWritable = !isClosed
+                && frames.length() < MAX_BUFFERED
+                && link.isWritable()
+                && backpressure.admits(this, link, frames.length());
         isHeldUp |= !isWritable;
         return isWritable;
+    }
+
+    @Override
+    public boolean isWritable(int session) {
+        return !link.isSessionBusy(session) && isWritable();
+    }
+
+    @Override
+    public boolean admitsLarge(long messageNumber, int length) {
+        boolean isAdmitted = backpressure.admitsLarge(this, messageNumber, length);
+        isHeldUp |= !isAdmitted;
+        return isAdmitted;
+    }
+
+    @Override
+    public void enableFragments(IntUnaryOperator sessionOfConsumer) {
+        link.enableFragments(new FrameSessions(sessionOfConsumer));
     }
 
     @Override
@@ -170,20 +202,16 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public void onWritabilityChanged() {
-        updateReading();
         if (link.isWritable()) {
             isHeldUp = false;
             transport.guard(handler::onWritable);
         }
     }
 
-    /**
-     * Stops reading from a client that does not read its own input, so that responses cannot pile up, and from all
-     * clients while the journal is saturated.
-     */
+    /** Stops reading from all clients while the journal is saturated. */
     void updateReading() {
         if (!isClosed) {
-            link.setReading(link.isWritable() && !transport.isSaturated());
+            link.setReading(!transport.isSaturated());
         }
     }
 

@@ -14,6 +14,7 @@ import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.transport.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.FrameSessions;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     /** The deadline for retrying the initial connect. */
     private long firstDeadlineNs;
 
+    /** Until then, a close waits for the large frame that last made progress. */
+    private long transferDeadlineNs;
+
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isHandshakeRequested;
     private ClientErrorCodeAndText failure;
@@ -74,6 +78,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         initialBackoff = new ReconnectBackoff(random);
         this.credentials = target.credentials();
         this.loop = lease.loop();
+        this.transferDeadlineNs = loop.nowNs();
         this.writer = writer;
         this.routes = routes;
         this.temporaryNames = temporaryNames;
@@ -205,6 +210,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         boolean isSameRun = welcome.brokerRunId() == brokerRunId;
         brokerRunId = welcome.brokerRunId();
         from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
+        if (protocolVersion >= Protocol.FRAGMENT_VERSION) {
+            from.link().enableFragments(new FrameSessions(routes::sessionOf));
+        }
         writer.attach(from.link(), protocolVersion, welcome.acceptsCompression() == 1);
         heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
         if (state == ClientConnectionState.GREETING) {
@@ -217,6 +225,17 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             temporaryNames.reopen(writer);
             routes.sessions().forEach(session -> session.events().onLink(isSameRun));
             checkResumed();
+        }
+    }
+
+    @Override
+    public void onTransferProgress(int number) {
+        transferDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+        ClientSession session = routes.session(number);
+        if (session != null) {
+            session.events().onTransferProgress();
+        } else if (number == FrameSessions.CONNECTION) {
+            routes.sessions().forEach(each -> each.events().onTransferProgress());
         }
     }
 
@@ -410,7 +429,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     }
 
     private void onCloseTimeout() {
-        if (!closed.isDone()) {
+        if (!closed.isDone() && loop.nowNs() - transferDeadlineNs < 0) {
+            loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } else if (!closed.isDone()) {
             WaitTimeouts.warn("connectionClose", CLOSE_TIMEOUT_MS);
             closed.complete(null);
         }

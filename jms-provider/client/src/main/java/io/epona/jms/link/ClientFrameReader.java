@@ -25,6 +25,9 @@ final class ClientFrameReader implements FrameListener {
     interface Owner {
         void onWelcome(ClientFrameReader reader, WelcomeDecoder welcome);
 
+        /** See {@link FrameListener#onTransferProgress}. */
+        void onTransferProgress(int session);
+
         /** Called once, after all other events. */
         void onEnded(ClientFrameReader reader, ClientErrorCodeAndText reason);
     }
@@ -186,6 +189,11 @@ final class ClientFrameReader implements FrameListener {
     @Override
     public void onFramesEnd() {
         router.endFrames();
+    }
+
+    @Override
+    public void onTransferProgress(int session) {
+        owner.onTransferProgress(session);
     }
 
     @Override

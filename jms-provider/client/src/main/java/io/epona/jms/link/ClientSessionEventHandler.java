@@ -57,6 +57,11 @@ final class ClientSessionEventHandler {
         locked(() -> opening.reopen(openFrame, isSameRun));
     }
 
+    /** See {@link ClientSessionLock#onTransferProgress}. */
+    void onTransferProgress() {
+        monitor.onTransferProgress();
+    }
+
     void onLinkLost() {
         locked(opening::onLost);
     }

@@ -64,6 +64,12 @@ final class FrameRoutingTable {
         return consumers.get((int) number);
     }
 
+    /** Returns the number of a consumer's session, or 0 if the consumer is closed. */
+    int sessionOf(int consumerNumber) {
+        ClientConsumer consumer = consumers.get(consumerNumber);
+        return consumer == null ? 0 : consumer.events().session();
+    }
+
     /** Removes an answered request and returns its session; null if the session is closed. */
     ClientSession takeRequest(long request) {
         Integer session = requests.remove((int) request);

@@ -52,6 +52,8 @@ public final class ClientFrameWriter {
     /** Whether the event loop is writing a buffer now. */
     private boolean isFlushing;
 
+    private boolean isFlushingLargeFrame;
+
     private volatile boolean acceptsCompression;
     private volatile long lastFlushNs;
 
@@ -156,7 +158,17 @@ public final class ClientFrameWriter {
         }
     }
 
-    /** Whether frames written from now on reach the broker after those already written to the other link. */
+    /** Whether frames written from now on reach the broker after all that this connection's sessions have written. */
+    public boolean isInOrder() {
+        lock.lock();
+        try {
+            return !filling.hasLargeFrame() && !isFlushingLargeFrame && (link == null || !link.isInterleaving());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether frames written from now on reach the broker after one that {@link #writeAwaited} wrote to the other link. */
     public boolean isOrderedAfter(FrameLink other) {
         lock.lock();
         try {
@@ -278,6 +290,7 @@ public final class ClientFrameWriter {
         try {
             isFlushScheduled = false;
             isFlushing = true;
+            isFlushingLargeFrame = filling.hasLargeFrame();
             OutgoingFrameBuffer filled = filling;
             filling = flushing;
             flushing = filled;
@@ -296,6 +309,7 @@ public final class ClientFrameWriter {
         lock.lock();
         try {
             isFlushing = false;
+            isFlushingLargeFrame = false;
         } finally {
             lock.unlock();
         }

@@ -31,11 +31,20 @@ public final class ClientSessionLock {
     private boolean isReachable;
     private long reachableSinceNs;
 
+    /** When a large frame last made progress that this session's frames may be waiting for. */
+    private volatile long progressNs;
+
     public ClientSessionLock(ClientLoop loop, ClientPlatform platform) {
         this.loop = loop;
         answered = platform.newCondition(lock);
         arrived = platform.newCondition(lock);
         reachableSinceNs = loop.nowNs();
+        progressNs = reachableSinceNs;
+    }
+
+    /** Restarts the timeouts of all waits, because a large frame is on its way. Any thread. */
+    public void onTransferProgress() {
+        progressNs = loop.nowNs();
     }
 
     /** The time of the clock that all waits use. Any thread. */
@@ -182,7 +191,7 @@ public final class ClientSessionLock {
 
     /** Whether a close with this deadline would have stopped waiting. */
     public boolean isOutOfTime(CloseDeadline limit) {
-        return limit.remainingNs(isReachable, reachableSinceNs) <= 0;
+        return limit.extend(progressNs).remainingNs(isReachable, reachableSinceNs) <= 0;
     }
 
     /**
@@ -238,11 +247,15 @@ public final class ClientSessionLock {
     }
 
     private boolean awaitResponse(BooleanSupplier isDone, CloseDeadline limit) {
-        return await(isDone, () -> limit.remainingForResponseNs(isReachable, reachableSinceNs), this::awaitAnswer);
+        return await(
+                isDone,
+                () -> limit.extend(progressNs).remainingForResponseNs(isReachable, reachableSinceNs),
+                this::awaitAnswer);
     }
 
     private boolean awaitArrivalWithin(BooleanSupplier isDone, CloseDeadline limit) {
-        return await(isDone, () -> limit.remainingNs(isReachable, reachableSinceNs), this::awaitArrival);
+        return await(
+                isDone, () -> limit.extend(progressNs).remainingNs(isReachable, reachableSinceNs), this::awaitArrival);
     }
 
     private boolean await(BooleanSupplier isDone, LongSupplier remaining, Turn turn) {
@@ -321,6 +334,7 @@ public final class ClientSessionLock {
         }
         long timeoutNs = TimeUnit.MILLISECONDS.toNanos(wait.timeoutMs());
         long nowNs = loop.nowNs();
-        return isReachable ? timeoutNs - Math.min(nowNs - startNs, nowNs - reachableSinceNs) : timeoutNs;
+        long idleNs = Math.min(nowNs - reachableSinceNs, nowNs - progressNs);
+        return isReachable ? timeoutNs - Math.min(nowNs - startNs, idleNs) : timeoutNs;
     }
 }

@@ -4,15 +4,20 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.transport.ClientLoop;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
  * The deadline that a close shares with everything it closes: the request timeout, shortened to the connect timeout
- * while the broker is disconnected or unresponsive. It starts at construction. Immutable.
+ * while the broker is disconnected or unresponsive. It starts at construction, and again whenever a large frame makes
+ * progress. Thread-safe.
  */
 public final class CloseDeadline {
+    private static final long NO_OUTAGE_LIMIT = Long.MAX_VALUE;
+
     private final ClientLoop loop;
     private final long startNs;
+    private final AtomicLong restartNs;
     private final long timeoutNs;
     private final long outageNs;
     private final LongSupplier unresponsiveNs;
@@ -20,6 +25,7 @@ public final class CloseDeadline {
     private CloseDeadline(ClientLoop loop, long timeoutNs, long outageNs, LongSupplier unresponsiveNs) {
         this.loop = loop;
         this.startNs = loop.nowNs();
+        this.restartNs = new AtomicLong(startNs);
         this.timeoutNs = timeoutNs;
         this.outageNs = outageNs;
         this.unresponsiveNs = unresponsiveNs;
@@ -27,7 +33,7 @@ public final class CloseDeadline {
 
     /** A fixed timeout, regardless of the connection's state. */
     static CloseDeadline ofMs(ClientLoop loop, long timeoutMs) {
-        return new CloseDeadline(loop, TimeUnit.MILLISECONDS.toNanos(timeoutMs), Long.MAX_VALUE, () -> 0);
+        return new CloseDeadline(loop, TimeUnit.MILLISECONDS.toNanos(timeoutMs), NO_OUTAGE_LIMIT, () -> 0);
     }
 
     /**
@@ -44,7 +50,15 @@ public final class CloseDeadline {
 
     /** Whether the whole request timeout has passed, and not only the shorter limit for an outage. */
     public boolean hasRequestTimedOut() {
-        return loop.nowNs() - startNs >= timeoutNs;
+        return loop.nowNs() - restartNs.get() >= timeoutNs;
+    }
+
+    /** Restarts the timeout at the given time, unless that is earlier or the timeout is fixed. */
+    CloseDeadline extend(long progressNs) {
+        if (outageNs != NO_OUTAGE_LIMIT) {
+            restartNs.updateAndGet(formerNs -> progressNs - formerNs > 0 ? progressNs : formerNs);
+        }
+        return this;
     }
 
     public long elapsedMs() {
@@ -59,7 +73,7 @@ public final class CloseDeadline {
      */
     long remainingNs(boolean isLinked, long sinceNs) {
         long nowNs = loop.nowNs();
-        long remainingNs = timeoutNs - (nowNs - startNs);
+        long remainingNs = timeoutNs - (nowNs - restartNs.get());
         return isLinked ? remainingNs : Math.min(remainingNs, outageNs - (nowNs - sinceNs));
     }
 

@@ -65,6 +65,7 @@ final class XaEndRequestTracker {
         return isAnswered
                 || requester != null
                         && (requester.writer() == context.writer()
+                                        && context.writer().isInOrder()
                                 || requester.writer().isOrderedAfter(part.endLink()));
     }
 }

@@ -22,6 +22,24 @@ public interface FrameLink {
     /** Whether the peer reads fast enough for more to be written. Any thread. */
     boolean isWritable();
 
+    /** The bytes that were written and have not left the process yet, or more. Event loop only. */
+    default long backlogLength() {
+        return 0;
+    }
+
+    /** From now on, large frames travel in fragments, which other sessions' frames may overtake. Event loop only. */
+    default void enableFragments(FrameSessions sessions) {}
+
+    /** Whether a large frame is being sent in fragments, so that frames may not leave in write order. Any thread. */
+    default boolean isInterleaving() {
+        return false;
+    }
+
+    /** Whether a frame of this session would wait behind so many fragments that no more should be written. Event loop only. */
+    default boolean isSessionBusy(int session) {
+        return false;
+    }
+
     /** Stops or resumes reading from the peer. Event loop only. */
     void setReading(boolean isReading);
 
@@ -43,7 +61,10 @@ public interface FrameLink {
         return false;
     }
 
-    /** Whether both links share a socket, so that the peer receives their frames in write order. Any thread. */
+    /**
+     * Whether both links share a socket, so that what either has {@linkplain #tryWriteDirectly written directly} arrives
+     * before all later frames of the other. Any thread.
+     */
     default boolean sharesSocketWith(FrameLink other) {
         return other == this;
     }

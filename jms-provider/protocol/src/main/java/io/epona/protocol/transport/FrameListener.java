@@ -28,7 +28,14 @@ public interface FrameListener {
      */
     void onMalformed(ErrorCode code, String reason);
 
-    /** {@link FrameLink#isWritable} has changed. */
+    /**
+     * A large frame is making progress, in either direction, and the frames of a session may be waiting behind it.
+     *
+     * @param session {@link FrameSessions#CONNECTION} for all
+     */
+    default void onTransferProgress(int session) {}
+
+    /** {@link FrameLink#isWritable} or {@link FrameLink#isSessionBusy} has changed. */
     void onWritabilityChanged();
 
     /** The link is closed; called once, last. */

@@ -98,7 +98,9 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
             while (!isClosed && frames.isReadable()) {
                 int start = frames.readerIndex();
                 int frameLength = frames.getIntLE(start);
-                ByteBuffer memory = frames.internalNioBuffer(start + Protocol.LENGTH_PREFIX, frameLength);
+                ByteBuffer memory = frames.nioBufferCount() == 1
+                        ? frames.internalNioBuffer(start + Protocol.LENGTH_PREFIX, frameLength)
+                        : frames.nioBuffer(start + Protocol.LENGTH_PREFIX, frameLength);
                 view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), frameLength);
                 listener.onFrame(view, 0, frameLength);
                 frames.readerIndex(start + Protocol.LENGTH_PREFIX + frameLength);
@@ -126,6 +128,11 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     @Override
     public boolean isWritable() {
         return unreadBytes.get() < HIGH_WATER_MARK;
+    }
+
+    @Override
+    public long backlogLength() {
+        return unreadBytes.get();
     }
 
     @Override

@@ -1,52 +1,78 @@
 package io.epona.protocol.transport;
 
 import io.epona.shaded.io.netty.channel.EventLoop;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the direct memory of partly received frames. A long frame reserves its whole length or waits, first come first
- * served, so that every frame with a reservation can be completed. One frame is always admitted, whatever its length.
- * Event loop only.
+ * Bounds the direct memory of partly received frames. A long frame reserves its whole length or waits, so that every frame
+ * with a reservation can be completed. Shorter frames pass those that wait; see {@link LargeFrameQuota}. Event loop only.
  */
 final class InboundFrameMemoryBudget {
+    private static final long NO_MARK = -1;
+
     private final EventLoop loop;
     private final long limit;
     private final long stallTimeoutMs;
-    private final Set<PartialFrame> holders = new LinkedHashSet<>();
-    private final Set<PartialFrame> waiting = new LinkedHashSet<>();
-    private long reserved;
+    private final LargeFrameQuota reserved;
+    /** The frames with a reservation, and their progress when the stall check was scheduled. */
+    private final Map<Claim, Long> holders = new LinkedHashMap<>();
+
+    private final Set<Claim> waiting = new LinkedHashSet<>();
     /** Bytes held by short frames, and by the first parts of waiting ones. */
     private long unreserved;
 
     private boolean isStallCheckScheduled;
 
+    /** A frame that needs memory for its whole length. */
+    interface Claim {
+        int length();
+
+        void onReserved();
+
+        /** Grows whenever its sender makes progress. */
+        long progress();
+
+        /** The socket that the frame comes from. */
+        PartialFrame.Source socket();
+    }
+
     InboundFrameMemoryBudget(EventLoop loop, long limit, long stallTimeoutMs) {
         this.loop = loop;
         this.limit = limit;
         this.stallTimeoutMs = stallTimeoutMs;
+        this.reserved = new LargeFrameQuota(limit);
     }
 
     long used() {
-        return reserved + unreserved;
+        return reserved.used() + unreserved;
     }
 
-    /** Calls {@link PartialFrame#onReserved}, at once or when other frames have been completed. */
-    void reserve(PartialFrame frame) {
-        waiting.add(frame);
-        grant();
-        scheduleStallCheck();
+    /** Calls {@link Claim#onReserved}, at once or when other frames have been completed. */
+    void reserve(Claim frame) {
+        if (reserved.admits(frame.length())) {
+            grant(frame);
+        } else {
+            waiting.add(frame);
+            scheduleStallCheck();
+        }
     }
 
     /** Ends a reservation, or the wait for one. */
-    void release(PartialFrame frame) {
+    void release(Claim frame) {
         waiting.remove(frame);
-        if (holders.remove(frame)) {
-            reserved -= frame.length();
+        if (holders.remove(frame) != null) {
+            reserved.release(frame, frame.length());
+            for (Claim next : List.copyOf(waiting)) {
+                if (reserved.admits(next.length()) && waiting.remove(next)) {
+                    grant(next);
+                }
+            }
         }
-        grant();
     }
 
     /** Accounts for memory without a reservation; returns whether that is within its share, half of the limit. */
@@ -55,32 +81,27 @@ final class InboundFrameMemoryBudget {
         return bytes <= 0 || unreserved <= limit / 2;
     }
 
-    private void grant() {
-        while (!waiting.isEmpty()) {
-            PartialFrame next = waiting.iterator().next();
-            if (!holders.isEmpty() && reserved + next.length() > limit) {
-                return;
-            }
-            waiting.remove(next);
-            holders.add(next);
-            reserved += next.length();
-            next.onReserved();
-        }
+    private void grant(Claim frame) {
+        holders.put(frame, NO_MARK);
+        reserved.acquire(frame, frame.length());
+        frame.onReserved();
     }
 
     private void scheduleStallCheck() {
         if (!isStallCheckScheduled && !waiting.isEmpty()) {
             isStallCheckScheduled = true;
-            holders.forEach(PartialFrame::markProgress);
+            holders.replaceAll((frame, mark) -> frame.socket().isPaused() ? NO_MARK : frame.progress());
             loop.schedule(this::closeStalled, stallTimeoutMs, TimeUnit.MILLISECONDS);
         }
     }
 
     private void closeStalled() {
         isStallCheckScheduled = false;
-        for (PartialFrame holder : List.copyOf(holders)) {
-            if (!waiting.isEmpty()) {
-                holder.closeIfStalled();
+        for (Claim frame : List.copyOf(holders.keySet())) {
+            boolean isStalled = holders.getOrDefault(frame, NO_MARK) == frame.progress()
+                    && !frame.socket().isPaused();
+            if (isStalled && !waiting.isEmpty()) {
+                frame.socket().evict("its frame has stalled while others wait for direct memory");
             }
         }
         scheduleStallCheck();

@@ -27,13 +27,9 @@ import javax.net.ssl.SSLException;
  * socket starts with link 0. The client may open more with ascending numbers; a {@linkplain SocketWriter mark} then
  * selects the link of the following frames.
  */
-final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements PartialFrame.Source {
+final class MultiplexedSocket extends ChannelInboundHandlerAdapter
+        implements PartialFrame.Source, SocketWriteQueue.Listener {
     private static final AsyncLogger LOGGER = AsyncLogger.of(MultiplexedSocket.class);
-
-    /**
-     * The number of frames previewed at once; with more, their prefetched state would evict each other from the cache.
-     */
-    private static final int AHEAD_LIMIT = 32;
 
     /** Null once a client has its first link, whose owner may be closed long before the socket is. */
     private Function<FrameLink, FrameListener> listeners;
@@ -48,8 +44,6 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     /** The link of the incoming frames; null while they belong to a closed one. */
     private MultiplexedTcpLink incoming;
 
-    private int pausedCount;
-    private volatile long lastReadNs;
     private boolean isShareable;
     private boolean isClosedToOthers;
     private boolean isEnding;
@@ -57,13 +51,15 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private final PartialFrame partial;
 
-    /** Both null on a socket without budgets, such as a client's. */
+    /** Null on a socket without budgets, such as a client's. */
     private final SocketResourceBudgets budgets;
 
-    private SocketWriteBacklog backlog;
-
-    /** Null before the socket is connected, and after a TCP self-connect. */
+    // These are null before the socket is connected, and after a TCP self-connect.
     private SocketWriter writer;
+    private FragmentSender sender;
+    private FragmentReceiver receiver;
+    private SocketWriteBacklog backlog;
+    private SocketLiveness liveness;
 
     /** Null on a socket without TLS. */
     private SslHandler tls;
@@ -80,19 +76,22 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     @Override
     public void channelActive(ChannelHandlerContext context) throws Exception {
         channel = context.channel();
-        lastReadNs = LoopClock.nanoTime(channel.eventLoop());
         if (channel.localAddress().equals(channel.remoteAddress())) {
             // TCP self-connect: possible on one machine when nobody listens on a port in the ephemeral range.
             context.close();
             return;
         }
-        writer = new SocketWriter(channel);
+        writer = new SocketWriter(channel, this);
+        sender = new FragmentSender(channel, writer, isClient);
+        receiver = new FragmentReceiver(
+                this, channel, writer, sender, !isClient, budgets == null ? null : budgets.inbound());
+        backlog = new SocketWriteBacklog(this, channel, writer.queue(), sender);
+        liveness = new SocketLiveness(channel, writer.queue(), backlog, isClient);
         incoming = add(0, listeners);
         if (isClient) {
             listeners = null;
         }
         if (budgets != null) {
-            backlog = new SocketWriteBacklog(this, channel);
             budgets.outbound().add(backlog);
             budgets.sockets().onAccepted(this);
         }
@@ -159,7 +158,10 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
             if (!isOver() && in.isReadable()) {
                 partial.begin(context.alloc(), in);
             }
-            partial.chargeBudget();
+            partial.chargeBudget(!receiver.isIdle());
+            if (isClient && partial.isLarge()) {
+                onLargeFrameProgress();
+            }
         } finally {
             in.release();
         }
@@ -186,7 +188,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
                     onMark(in.getIntLE(body));
                 } else {
                     if (start >= seenTo && in.writerIndex() > body + length) {
-                        seenTo = lookAhead(in, start);
+                        seenTo = FrameLookAhead.preview(incoming, view, in, start);
                     }
                     onFrame(in, body, length);
                 }
@@ -195,39 +197,23 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         }
     }
 
-    /** @return the index up to which frames have been previewed */
-    private int lookAhead(ByteBuf in, int start) {
-        FrameCpuPrefetcher prefetcher = incoming == null || !incoming.isOpen() ? null : incoming.cachePrefetcher();
-        if (prefetcher == null) {
-            return in.writerIndex();
+    private void onFrame(ByteBuf in, int offset, int length) {
+        if (incoming == null) {
+            return;
         }
-        int available = in.writerIndex() - start;
-        ByteBuffer memory = in.internalNioBuffer(start, available);
-        view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), available);
-        int at = 0;
-        for (int i = 0; i < AHEAD_LIMIT && available - at >= Protocol.LENGTH_PREFIX; i++) {
-            int length = view.getInt(at);
-            int body = at + Protocol.LENGTH_PREFIX;
-            if (length < Protocol.HEADER_LENGTH || length > available - body) {
-                // A mark, a partial frame, or malformed input.
-                break;
-            }
-            prefetcher.preview(view, body, length);
-            at = body + length;
+        ByteBuffer memory = in.internalNioBuffer(offset, length);
+        view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), length);
+        if (incoming.sessions() != null && FragmentFrames.isOne(FrameSessions.template(view, 0))) {
+            receiver.onFrame(incoming, view);
+        } else {
+            dispatch(incoming, view, length);
         }
-        prefetcher.fetch();
-        return start + at;
     }
 
-    private void onFrame(ByteBuf in, int offset, int length) {
-        // The frame may make its receiver end the link.
-        MultiplexedTcpLink link = incoming;
-        if (link != null && link.isOpen()) {
-            ByteBuffer memory = in.internalNioBuffer(offset, length);
-            view.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), length);
-            if (link.onFrame(view, length)) {
-                touched.add(link);
-            }
+    /** Passes a whole frame to its link, which may end as a result. */
+    void dispatch(MultiplexedTcpLink link, NioBuffer frame, int length) {
+        if (link.isOpen() && link.onFrame(frame, length)) {
+            touched.add(link);
         }
     }
 
@@ -253,6 +239,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private void remove(MultiplexedTcpLink link) {
         links.remove(link.number());
+        sender.remove(link);
+        receiver.remove(link);
         if (incoming == link) {
             incoming = null;
         }
@@ -308,11 +296,14 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     private void end() {
         isEnding = true;
+        sender.clear();
+        links.values().forEach(receiver::remove);
         if (tls != null && !tls.handshakeFuture().isDone()) {
             // A flush would wait for a handshake that may never complete.
             channel.close();
         } else {
             writer.closeAfterAll();
+            backlog.ifPeerStopsReading(channel::isOpen, this::drop);
         }
     }
 
@@ -345,7 +336,11 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         super.channelReadComplete(context);
-        lastReadNs = LoopClock.nanoTime(context.executor());
+        if (writer == null) {
+            return;
+        }
+        liveness.onRead();
+        receiver.onReadComplete();
         if (!touched.isEmpty()) {
             writer.onRead(touched.size());
         }
@@ -357,7 +352,20 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
+        onDrained();
+    }
+
+    @Override
+    public void onDrained() {
+        liveness.onWritabilityChanged();
         List.copyOf(links.values()).forEach(MultiplexedTcpLink::onWritabilityChanged);
+    }
+
+    @Override
+    public void onLargeFrameProgress() {
+        if (isClient && liveness.isProgressReportDue()) {
+            links.values().forEach(link -> link.onTransferProgress(FrameSessions.CONNECTION));
+        }
     }
 
     @Override
@@ -365,7 +373,13 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         super.channelInactive(context);
         cancelIdleTimer();
         partial.clear();
-        if (backlog != null) {
+        if (writer == null) {
+            return;
+        }
+        writer.queue().clear();
+        sender.clear();
+        links.values().forEach(receiver::remove);
+        if (budgets != null) {
             budgets.outbound().remove(backlog);
             budgets.sockets().onClosed(this);
         }
@@ -389,23 +403,35 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
         context.close();
     }
 
-    void write(MultiplexedTcpLink link, ByteBuf frames) {
-        writer.write(link.number(), frames);
+    SocketWriter writer() {
+        return writer;
     }
 
-    boolean tryWriteDirectly(MultiplexedTcpLink link, ByteBuf frames) {
-        return writer.tryWriteDirectly(link.number(), frames);
+    FragmentSender fragmentSender() {
+        return sender;
     }
 
-    boolean isWritable() {
-        return channel.isWritable();
+    SocketLiveness liveness() {
+        return liveness;
     }
 
-    /** The socket is read only while no link has paused it. */
+    /** Writes a large frame, or frames that follow one. */
+    void writeInterleaved(MultiplexedTcpLink link, ByteBuf frames) {
+        if (isEnding || links.get(link.number()) != link) {
+            frames.release();
+        } else if (sender.write(link, frames) > Protocol.MAX_FRAME_LENGTH && !isClient) {
+            evict("too many responses wait behind a large frame");
+        }
+    }
+
     @Override
-    public void onReadingChanged(boolean isReading) {
-        pausedCount += isReading ? -1 : 1;
-        channel.config().setAutoRead(pausedCount == 0);
+    public void setWaitingForMemory(boolean isWaiting) {
+        liveness.setWaitingForMemory(isWaiting);
+    }
+
+    @Override
+    public boolean isPaused() {
+        return liveness.isPaused();
     }
 
     void close(MultiplexedTcpLink link) {
@@ -421,6 +447,16 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
             return;
         }
         link.end();
+        if (sender.isSending(link)) {
+            // An acknowledgement that reaches a closed socket resets it, and the peer loses what it has not read yet.
+            backlog.ifPeerStopsReading(() -> sender.isSending(link), () -> finishClose(link));
+        } else {
+            finishClose(link);
+        }
+    }
+
+    /** Closes a link that has been ended, and drops what it has not sent. */
+    void finishClose(MultiplexedTcpLink link) {
         boolean isLast = links.isEmpty() || links.size() == 1 && links.containsKey(link.number());
         if (isLast && (isClient || lastNumber == 0)) {
             end();
@@ -450,7 +486,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter implements Pa
 
     /** A peer that is under backpressure does not count as silent. */
     long lastReadNs() {
-        return partial.isWaiting() ? LoopClock.nanoTime(channel.eventLoop()) : lastReadNs;
+        return !isClient && receiver.isWaiting() ? LoopClock.nanoTime(channel.eventLoop()) : liveness.lastReadNs();
     }
 
     String remoteAddress() {

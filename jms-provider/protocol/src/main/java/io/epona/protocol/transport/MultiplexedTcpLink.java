@@ -18,6 +18,12 @@ final class MultiplexedTcpLink implements FrameLink {
     /** Whether frames have arrived since the last {@link #onFramesEnd}. */
     private boolean isTouched;
 
+    /** Null unless fragments are enabled. */
+    private FrameSessions sessions;
+
+    private volatile boolean isInterleaving;
+    private boolean hasBadFragment;
+
     /** @param number identifies the link within its socket */
     MultiplexedTcpLink(MultiplexedSocket socket, int number, Function<FrameLink, FrameListener> listeners) {
         this.socket = socket;
@@ -48,6 +54,9 @@ final class MultiplexedTcpLink implements FrameLink {
     boolean onFrame(DirectBuffer buffer, int length) {
         boolean isFirst = !isTouched;
         isTouched = true;
+        if (sessions != null) {
+            sessions.onReceived(buffer, 0, length);
+        }
         listener.onFrame(buffer, 0, length);
         return isFirst;
     }
@@ -68,6 +77,37 @@ final class MultiplexedTcpLink implements FrameLink {
         listener.onMalformed(code, reason);
     }
 
+    /** Null unless fragments are enabled. */
+    FrameSessions sessions() {
+        return sessions;
+    }
+
+    boolean hasBadFragment() {
+        return hasBadFragment;
+    }
+
+    void onBadFragment(ErrorCode code, String reason) {
+        hasBadFragment = true;
+        if (isOpen) {
+            listener.onMalformed(code, reason);
+        }
+    }
+
+    void setInterleaving(boolean isInterleaving) {
+        this.isInterleaving = isInterleaving;
+    }
+
+    void onTransferProgress(int session) {
+        listener.onTransferProgress(session);
+    }
+
+    /** The peer has received all large frames. */
+    void onFragmentsAcknowledged() {
+        if (!isOpen) {
+            socket.finishClose(this);
+        }
+    }
+
     void onWritabilityChanged() {
         if (isOpen) {
             listener.onWritabilityChanged();
@@ -81,24 +121,50 @@ final class MultiplexedTcpLink implements FrameLink {
 
     @Override
     public void write(ByteBuf frames) {
-        socket.write(this, frames);
+        if (isInterleaving || sessions != null && OutgoingFrameBuffer.isLargeFrame(frames)) {
+            socket.writeInterleaved(this, frames);
+        } else {
+            socket.writer().write(number, frames);
+        }
     }
 
     @Override
     public boolean tryWriteDirectly(ByteBuf frames) {
-        return socket.tryWriteDirectly(this, frames);
+        return !isInterleaving
+                && !OutgoingFrameBuffer.isLargeFrame(frames)
+                && socket.writer().tryWriteDirectly(number, frames);
     }
 
     @Override
     public boolean isWritable() {
-        return socket.isWritable();
+        return socket.writer().queue().isWritable();
+    }
+
+    @Override
+    public long backlogLength() {
+        return socket.writer().queue().pendingBytes();
+    }
+
+    @Override
+    public void enableFragments(FrameSessions ofFrames) {
+        sessions = ofFrames;
+    }
+
+    @Override
+    public boolean isInterleaving() {
+        return isInterleaving;
+    }
+
+    @Override
+    public boolean isSessionBusy(int session) {
+        return isInterleaving && socket.fragmentSender().isBusy(this, session);
     }
 
     @Override
     public void setReading(boolean isReading) {
         if (isOpen && this.isReading != isReading) {
             this.isReading = isReading;
-            socket.onReadingChanged(isReading);
+            socket.liveness().onLinkReadingChanged(isReading);
         }
     }
 

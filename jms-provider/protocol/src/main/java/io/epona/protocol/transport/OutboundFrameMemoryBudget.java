@@ -1,29 +1,37 @@
 package io.epona.protocol.transport;
 
 import io.epona.shaded.io.netty.channel.EventLoop;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the direct memory of unsent frames. Writers charge what they allocate and stop when the budget is exhausted; only
- * then is it counted what the sockets still hold, so a completed write costs nothing. Event loop only.
+ * Bounds the direct memory of unsent frames. Large messages may take three quarters of it. Once half of the remainder is
+ * used, a socket gets messages only while its backlog is short, which keeps slow sockets from using up the rest.
+ *
+ * <p>Writers charge what they allocate. What the sockets still hold is counted only now and then, so a completed write
+ * costs nothing. Event loop only.
  */
 public final class OutboundFrameMemoryBudget {
+    /** The backlog up to which a socket gets messages while memory is scarce. */
+    private static final int SHORT_BACKLOG = 64 * 1024;
+
     private final EventLoop loop;
     private final long limit;
     private final long stallTimeoutNs;
-    private final Set<Backlog> backlogs = new LinkedHashSet<>();
-    /** While the budget stays exhausted: how far each socket with unsent frames has got, and since when. */
-    private final Map<Backlog, Progress> progress = new HashMap<>();
+    private final SharedMessageBuffers messages;
+    private final Map<Backlog, StallTimer> backlogs = new LinkedHashMap<>();
 
-    private long used;
+    /** What the sockets held at the last count, without large messages. */
+    private long counted;
+
+    private long chargedSinceCount;
+    private long stallCheckedNs;
 
     /** The unsent frames of one socket or in-process link. */
     interface Backlog {
-        /** The capacity of the buffers that hold them. */
+        /** The capacity of the buffers that hold them; shared messages need not be included. */
         long heldBytes();
 
         /** Changes whenever the peer takes data, and not when frames are added. */
@@ -33,66 +41,92 @@ public final class OutboundFrameMemoryBudget {
         void evict(String reason);
     }
 
-    private record Progress(long sentMark, long sinceNs) {}
-
     OutboundFrameMemoryBudget(EventLoop loop, long limit, long stallTimeoutMs) {
         this.loop = loop;
         this.limit = limit;
         this.stallTimeoutNs = TimeUnit.MILLISECONDS.toNanos(stallTimeoutMs);
+        this.messages = new SharedMessageBuffers(loop, limit / 4 * 3);
     }
 
     void add(Backlog backlog) {
-        backlogs.add(backlog);
+        backlogs.put(backlog, new StallTimer());
     }
 
     void remove(Backlog backlog) {
         backlogs.remove(backlog);
-        progress.remove(backlog);
+    }
+
+    public SharedMessageBuffers messages() {
+        return messages;
     }
 
     /** Memory was allocated for frames. */
-    public void charge(long bytes) {
-        used += bytes;
+    void charge(long bytes) {
+        chargedSinceCount += bytes;
+    }
+
+    private long room() {
+        return limit - messages.quota().withinLimit() - counted;
     }
 
     /** Whether no further messages should be written before a {@link #recount} has found room. */
     public boolean isExhausted() {
-        return used >= limit;
+        return chargedSinceCount >= room();
     }
 
-    long count() {
+    /**
+     * Whether another message may be written to a link.
+     *
+     * @param buffered the bytes that are about to be written to it
+     */
+    public boolean admits(FrameLink link, long buffered) {
+        boolean isScarce = counted >= room();
+        return !isExhausted() && (!isScarce || buffered + link.backlogLength() < SHORT_BACKLOG);
+    }
+
+    /** Whether so much was allocated since the last {@link #recount} that the next is due. */
+    public boolean isRecountDue() {
+        return chargedSinceCount >= room() / 2;
+    }
+
+    /** The bytes that unsent frames hold now. */
+    long used() {
+        return countBacklogs() + messages.quota().used();
+    }
+
+    private long countBacklogs() {
         long sum = 0;
-        for (Backlog backlog : backlogs) {
+        for (Backlog backlog : backlogs.keySet()) {
             sum += backlog.heldBytes();
         }
         return sum;
     }
 
-    /** Called when all frames have been passed to their links. Closes sockets that keep the budget exhausted for too long. */
+    /** Called when all frames have been passed to their links. */
     public void recount() {
-        used = count();
-        if (!isExhausted()) {
-            progress.clear();
-            return;
-        }
+        counted = countBacklogs();
+        chargedSinceCount = 0;
+    }
+
+    /** Called repeatedly while others wait for memory. Closes the sockets that hold some and make no progress. */
+    public void evictStalled() {
         long nowNs = LoopClock.nanoTime(loop);
-        for (Backlog backlog : backlogs.toArray(new Backlog[0])) {
+        if (nowNs - stallCheckedNs > stallTimeoutNs) {
+            // Nobody has waited in between.
+            backlogs.values().forEach(StallTimer::stop);
+        }
+        stallCheckedNs = nowNs;
+        for (Backlog backlog : List.copyOf(backlogs.keySet())) {
+            StallTimer timer = backlogs.get(backlog);
+            if (timer == null) {
+                continue;
+            }
             if (backlog.heldBytes() == 0) {
-                progress.remove(backlog);
-            } else if (isStalled(backlog, nowNs)) {
+                timer.stop();
+            } else if (timer.stalledNs(backlog.sentMark(), nowNs) > stallTimeoutNs) {
                 remove(backlog);
                 backlog.evict("its peer does not read while others wait for direct memory");
             }
         }
-    }
-
-    private boolean isStalled(Backlog backlog, long nowNs) {
-        Progress former = progress.get(backlog);
-        long sentMark = backlog.sentMark();
-        if (former == null || former.sentMark() != sentMark) {
-            progress.put(backlog, new Progress(sentMark, nowNs));
-            return false;
-        }
-        return nowNs - former.sinceNs() > stallTimeoutNs;
     }
 }

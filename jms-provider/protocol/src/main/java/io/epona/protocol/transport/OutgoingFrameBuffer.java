@@ -108,6 +108,37 @@ public final class OutgoingFrameBuffer {
         current.writerIndex(start + Protocol.LENGTH_PREFIX + length);
         this.length += Protocol.LENGTH_PREFIX + length;
         lastStart = start;
+        if (current.capacity() > Protocol.LARGE_FRAME_LENGTH) {
+            full.add(current);
+            current = null;
+        }
+    }
+
+    /**
+     * Adds a large frame that ends with a message, which it shares with other frames. Needs a budget.
+     *
+     * @param head the frame up to the message
+     * @param number identifies the message
+     */
+    public void addShared(DirectBuffer head, long number, int checksum, DirectBuffer message, int offset, int size) {
+        frameCount++;
+        if (current != null) {
+            full.add(current);
+            current = null;
+        }
+        byte[] bytes = new byte[head.capacity()];
+        head.getBytes(0, bytes);
+        int room = SocketWriter.MARK_ROOM;
+        ByteBuf first = allocate(room + Protocol.LENGTH_PREFIX + bytes.length).setIndex(room, room);
+        first.writeIntLE(bytes.length + size).writeBytes(bytes);
+        ByteBuf frame = budget.messages().append(first, number, checksum, message, offset, size);
+        length += frame.readableBytes();
+        full.add(frame);
+    }
+
+    /** Whether a buffer that is written to a link is a large frame, which always has a buffer of its own. */
+    static boolean isLargeFrame(ByteBuf frames) {
+        return frames.readableBytes() > Protocol.LENGTH_PREFIX + Protocol.LARGE_FRAME_LENGTH;
     }
 
     /** Identifies the frame that was ended last, for {@link #appendToBatch}. */
@@ -140,9 +171,14 @@ public final class OutgoingFrameBuffer {
         return true;
     }
 
+    /** Whether a large frame waits to be written. */
+    public boolean hasLargeFrame() {
+        return length > Protocol.LARGE_FRAME_LENGTH && full.stream().anyMatch(OutgoingFrameBuffer::isLargeFrame);
+    }
+
     /** Whether there is nothing to send. */
     public boolean isEmpty() {
-        return current == null;
+        return current == null && full.isEmpty();
     }
 
     /** How many bytes wait to be written. */

@@ -5,14 +5,12 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 
 /** The received part of a socket's current frame, if that spans several reads. Event loop only. */
-final class PartialFrame {
+final class PartialFrame implements InboundFrameMemoryBudget.Claim {
     /** A long frame gets more room only once this much has arrived: announcing a length takes no memory from others. */
     private static final int FIRST_PART_LENGTH = 64 * 1024;
 
     /** A shorter part, such as that of an acknowledgement, is never rejected. */
     private static final int FREE_LENGTH = 4 * 1024;
-
-    private static final int NO_MARK = -1;
 
     private final Source socket;
     /** Null on a socket without a budget. */
@@ -26,12 +24,14 @@ final class PartialFrame {
 
     private boolean isWaiting;
     private int unreserved;
-    private int mark = NO_MARK;
 
     /** The socket that the frame comes from. */
     interface Source {
-        /** Reading is to resume, or to pause. */
-        void onReadingChanged(boolean isReading);
+        /** Reading is to pause, or to resume. */
+        void setWaitingForMemory(boolean isWaiting);
+
+        /** Whether the socket is not read, for another reason than a lack of memory. */
+        boolean isPaused();
 
         /** Closes the socket to free its memory. */
         void evict(String reason);
@@ -66,18 +66,23 @@ final class PartialFrame {
         return Protocol.LENGTH_PREFIX + (hasLength ? part.getIntLE(part.readerIndex()) : 0);
     }
 
-    /** Called after each read. May pause the socket until there is memory, or close it if too many wait already. */
-    void chargeBudget() {
+    /**
+     * Called after each read. May pause the socket until there is memory, or close it if too many wait already.
+     *
+     * @param hasFragments whether the socket has fragmented frames with reservations, which a pause would never free
+     */
+    void chargeBudget(boolean hasFragments) {
         if (budget == null || bytes == null) {
             return;
         }
-        if (length == 0 && bytes.readableBytes() >= FIRST_PART_LENGTH) {
+        if (length == 0 && bytes.readableBytes() >= FIRST_PART_LENGTH && (!hasFragments || isLarge())) {
             length = wholeLength(bytes);
             setWaiting(true);
             budget.reserve(this);
         }
         if (!setUnreserved(isReserved() || bytes.capacity() <= FREE_LENGTH ? 0 : bytes.capacity())) {
-            abort("too many sockets wait for direct memory");
+            socket.evict("too many sockets wait for direct memory");
+            clear();
         }
     }
 
@@ -87,44 +92,40 @@ final class PartialFrame {
         return budget.addUnreserved(added);
     }
 
-    int length() {
+    @Override
+    public int length() {
         return length;
     }
 
-    /** Whether its socket is not read from because the frame waits for memory. */
-    boolean isWaiting() {
-        return isWaiting;
+    @Override
+    public long progress() {
+        return bytes.readableBytes();
+    }
+
+    @Override
+    public Source socket() {
+        return socket;
+    }
+
+    /** Whether a large frame has partly arrived. */
+    boolean isLarge() {
+        return bytes != null && wholeLength(bytes) > Protocol.LENGTH_PREFIX + Protocol.LARGE_FRAME_LENGTH;
     }
 
     private boolean isReserved() {
         return length != 0 && !isWaiting;
     }
 
-    void onReserved() {
+    @Override
+    public void onReserved() {
         setWaiting(false);
     }
 
     private void setWaiting(boolean isNowWaiting) {
         if (isWaiting != isNowWaiting) {
             isWaiting = isNowWaiting;
-            socket.onReadingChanged(!isWaiting);
+            socket.setWaitingForMemory(isWaiting);
         }
-    }
-
-    void markProgress() {
-        mark = bytes.readableBytes();
-    }
-
-    /** Closes the socket if nothing has arrived since {@link #markProgress}. */
-    void closeIfStalled() {
-        if (mark == bytes.readableBytes()) {
-            abort("its frame has stalled while others wait for direct memory");
-        }
-    }
-
-    private void abort(String reason) {
-        socket.evict(reason);
-        clear();
     }
 
     void clear() {
@@ -140,7 +141,6 @@ final class PartialFrame {
             budget.release(this);
             setWaiting(false);
             length = 0;
-            mark = NO_MARK;
         }
     }
 }

@@ -55,6 +55,6 @@ public final class SocketResourceBudgets {
 
     /** Bytes that partly received and unsent frames hold now. */
     public long bufferBytes() {
-        return inbound.used() + outbound.count();
+        return inbound.used() + outbound.used();
     }
 }

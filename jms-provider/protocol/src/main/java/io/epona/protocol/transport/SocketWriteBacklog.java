@@ -3,21 +3,44 @@ package io.epona.protocol.transport;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
+import io.epona.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.epona.shaded.io.netty.channel.nio.AbstractNioChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/** The data written to a socket that has not reached the kernel yet. Event loop only. */
+/** The data written to a socket that has not reached the kernel yet, and whether the peer takes any. Event loop only. */
 final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, ChannelOutboundBuffer.MessageProcessor {
+    /** A peer that takes nothing for this long has stopped reading. */
+    private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final MultiplexedSocket socket;
     private final Channel channel;
+    private final SocketWriteQueue queue;
+    private final FragmentSender fragments;
+    private final StallTimer stall = new StallTimer();
     private long capacity;
+    private long probedNs;
 
-    SocketWriteBacklog(MultiplexedSocket socket, Channel channel) {
+    /** Counts the signs of progress other than completed writes. */
+    private long signCount;
+
+    SocketWriteBacklog(MultiplexedSocket socket, Channel channel, SocketWriteQueue queue, FragmentSender fragments) {
         this.socket = socket;
         this.channel = channel;
+        this.queue = queue;
+        this.fragments = fragments;
+        this.probedNs = LoopClock.nanoTime(channel.eventLoop());
+    }
+
+    @Override
+    public long heldBytes() {
+        return heldByChannel() + queue.heldBytes() + fragments.heldBytes();
     }
 
     /** Netty counts readable bytes, but a buffer of 64 KiB may hold a single short frame. */
-    @Override
-    public long heldBytes() {
+    private long heldByChannel() {
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         if (pending == null || pending.totalPendingWriteBytes() == 0) {
             return 0;
@@ -37,13 +60,62 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
         return true;
     }
 
-    /** Which buffer is being written, and how far. */
+    /** Which buffer is being written and how far, plus the counters of progress. */
     @Override
     public long sentMark() {
+        long mark = 0;
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        return pending == null
-                ? 0
-                : (long) System.identityHashCode(pending.current()) << Integer.SIZE | pending.currentProgress();
+        if (pending != null && pending.current() != null) {
+            probeKernel();
+            mark = (long) System.identityHashCode(pending.current()) << Integer.SIZE | pending.currentProgress();
+        } else if (socket.isPaused()) {
+            // Fragments wait for acknowledgements that this side does not read.
+            signCount++;
+        }
+        return mark + queue.batchCount() + fragments.acknowledgedCount() + signCount;
+    }
+
+    /**
+     * The kernel reports a socket as writable only once a third of its send buffer is free, which can take many seconds on
+     * a slow link.
+     */
+    private void probeKernel() {
+        long elapsedNs = LoopClock.nanoTime(channel.eventLoop()) - probedNs;
+        if (elapsedNs < PROBE_INTERVAL_NS || !channel.isActive()) {
+            return;
+        }
+        probedNs += elapsedNs;
+        if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+            channel.eventLoop().execute(nio::forceFlush);
+        } else if (channel instanceof EpollSocketChannel epoll
+                && TimeUnit.MILLISECONDS.toNanos(epoll.tcpInfo().lastDataSent()) < elapsedNs) {
+            signCount++;
+        }
+    }
+
+    /** For how long the peer has taken nothing although frames wait for it, as far as the calls have shown. */
+    long stalledNs(long nowNs) {
+        if (queue.pendingBytes() == 0 && !queue.isPacing() && fragments.isIdle()) {
+            stall.stop();
+            return 0;
+        }
+        return stall.stalledNs(sentMark(), nowNs);
+    }
+
+    boolean hasPeerStoppedReading(long nowNs) {
+        return stalledNs(nowNs) >= STALL_TIMEOUT_NS;
+    }
+
+    /** Runs an action if the peer stops reading before a wait has ended. */
+    void ifPeerStopsReading(BooleanSupplier isWaiting, Runnable action) {
+        if (!isWaiting.getAsBoolean()) {
+            return;
+        }
+        if (hasPeerStoppedReading(LoopClock.nanoTime(channel.eventLoop()))) {
+            action.run();
+        } else {
+            channel.eventLoop().schedule(() -> ifPeerStopsReading(isWaiting, action), 1, TimeUnit.SECONDS);
+        }
     }
 
     @Override

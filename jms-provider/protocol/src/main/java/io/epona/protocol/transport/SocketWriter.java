@@ -6,6 +6,7 @@ import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.channel.ChannelFutureListener;
+import io.epona.shaded.io.netty.channel.ChannelPromise;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -31,6 +32,7 @@ final class SocketWriter {
     private static final int FEW_LINKS = 2;
 
     private final Channel channel;
+    private final SocketWriteQueue queue;
     private final Runnable flush = this::flush;
     private final ReentrantLock lock = new ReentrantLock();
     /** The link whose frames were written last. */
@@ -42,8 +44,13 @@ final class SocketWriter {
     private boolean isFlushDue;
     private volatile boolean isBusy;
 
-    SocketWriter(Channel channel) {
+    SocketWriter(Channel channel, SocketWriteQueue.Listener listener) {
         this.channel = channel;
+        this.queue = new SocketWriteQueue(channel, listener);
+    }
+
+    SocketWriteQueue queue() {
+        return queue;
     }
 
     /** An empty buffer with room for a mark only. */
@@ -68,13 +75,30 @@ final class SocketWriter {
      * Writes whole frames, which are preceded by room for a mark, and takes ownership of the buffer. Event loop only.
      */
     void write(int link, ByteBuf frames) {
+        append(link, frames, null);
+        flushSoon();
+    }
+
+    /**
+     * Like {@link #write}, without a flush.
+     *
+     * @param content the rest of the last frame; null for none
+     */
+    void append(int link, ByteBuf frames, ByteBuf content) {
         lock.lock();
         try {
             writeRest();
-            channel.write(marked(link, frames), channel.voidPromise());
+            queue.add(marked(link, frames), channel.voidPromise());
+            if (content != null) {
+                queue.add(content, channel.voidPromise());
+            }
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Event loop only. */
+    void flushSoon() {
         if (!isShared) {
             channel.flush();
         } else if (!isFlushDue) {
@@ -99,11 +123,12 @@ final class SocketWriter {
         if (rest != null) {
             ByteBuf first = rest;
             rest = null;
-            channel.write(first, channel.voidPromise());
+            queue.add(first, channel.voidPromise());
         }
     }
 
-    private void flush() {
+    /** Event loop only. */
+    void flush() {
         isFlushDue = false;
         lock.lock();
         try {
@@ -120,7 +145,7 @@ final class SocketWriter {
             return false;
         }
         try {
-            if (rest != null || !socket.isDrained()) {
+            if (rest != null || queue.isPacing() || !socket.isDrained()) {
                 return false;
             }
             writeSome(socket, marked(link, frames));
@@ -148,21 +173,25 @@ final class SocketWriter {
     ChannelFuture markEnd(int link) {
         ByteBuf mark = channel.alloc().directBuffer(MARK_ROOM);
         mark.writeIntLE(MARK_LENGTH).writeIntLE(link | ENDS);
+        ChannelPromise written = channel.newPromise();
         lock.lock();
         try {
             writeRest();
             if (current == link) {
                 current = -1;
             }
-            return channel.writeAndFlush(mark);
+            queue.add(mark, written);
         } finally {
             lock.unlock();
         }
+        channel.flush();
+        return written;
     }
 
     /** Flushes, then closes the socket. Event loop only. */
     void closeAfterAll() {
         flush();
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        queue.add(Unpooled.EMPTY_BUFFER, channel.newPromise().addListener(ChannelFutureListener.CLOSE));
+        channel.flush();
     }
 }

@@ -164,6 +164,18 @@ class SocketResourceBudgetsTest {
     }
 
     @Test
+    void shouldLetAShorterFramePassThoseThatWaitForMemory() throws Exception {
+        listen(16, NEVER_MS);
+        beginLongFrame();
+        beginLongFrame();
+        Client other = establish();
+
+        other.beginFrame(LONG_FRAME / 2, LONG_FRAME / 2);
+
+        assertEquals(LONG_FRAME / 2, other.accepted().frame().length);
+    }
+
+    @Test
     void shouldAdmitOneFrameThatExceedsTheBudget() throws Exception {
         listen(16, NEVER_MS);
         Client client = establish();
@@ -212,6 +224,7 @@ class SocketResourceBudgetsTest {
     }
 
     private boolean isOutboundExhausted() {
+        budgets.outbound().evictStalled();
         budgets.outbound().recount();
         return budgets.outbound().isExhausted();
     }
