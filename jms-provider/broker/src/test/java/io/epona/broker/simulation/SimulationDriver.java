@@ -27,6 +27,8 @@ final class SimulationDriver implements ModelTestBrokerDriver {
         admin = new WireAdmin(simulation);
         // Runs provoke warnings by the thousand.
         logger.setLevel(Level.ERROR);
+        // Earlier warnings must not reach the appender.
+        AsyncLogger.flush();
         errors.start();
         logger.addAppender(errors);
     }
