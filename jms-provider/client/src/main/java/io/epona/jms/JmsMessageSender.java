@@ -30,8 +30,8 @@ final class JmsMessageSender {
     private final ReentrantLock lock = new ReentrantLock();
     private final ClientSessionSender sender;
     private final CompletionListenerDispatcher completions;
-    private final JmsMessageEncoder encoder = new JmsMessageEncoder();
     private final String idPrefix;
+    private JmsMessageEncoder encoder = new JmsMessageEncoder();
     private NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
     private long messageCount;
 
@@ -77,13 +77,30 @@ final class JmsMessageSender {
             }
         } finally {
             if (buffer.capacity() > KEPT_LENGTH) {
-                buffer = NioBuffer.growable(INITIAL_LENGTH);
+                replaceBuffer();
             }
             lock.unlock();
         }
         if (listener == null && sequence != 0) {
             sender.awaitSent(sequence, destination.name());
         }
+    }
+
+    /** Frees the buffer of a closed session, unless a send is still under way. */
+    void releaseBuffer() {
+        if (lock.tryLock()) {
+            try {
+                replaceBuffer();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void replaceBuffer() {
+        buffer = NioBuffer.growable(INITIAL_LENGTH);
+        // Its flyweights refer to the old buffer.
+        encoder = new JmsMessageEncoder();
     }
 
     private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options) {

@@ -129,6 +129,7 @@ final class SessionCloser {
                 session.protocolSession().close(limit, isConnectionClosing);
             }
         } finally {
+            session.sender().releaseBuffer();
             ending.unlock();
         }
     }

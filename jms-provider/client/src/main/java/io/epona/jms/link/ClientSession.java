@@ -38,6 +38,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private final long producerId;
     private final ClientSessionLock monitor;
     private final ClientSessionContext context;
+    private final SendFlowControlWindow sends;
+    private final SessionConsumerSet consumers;
     private final RequestsAwaitingResponse requests;
     private final AcknowledgementBatcher acknowledgements;
     private final LocalTransactionState transaction;
@@ -62,9 +64,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
         this.context = context;
         int number = context.number();
         monitor = context.monitor();
-        SendFlowControlWindow sends = new SendFlowControlWindow(context);
+        sends = new SendFlowControlWindow(context);
         requests = new RequestsAwaitingResponse(context, () -> link.addRequest(number));
-        SessionConsumerSet consumers = new SessionConsumerSet(context.writer());
+        consumers = new SessionConsumerSet(context.writer());
         acknowledgements = new AcknowledgementBatcher(context, consumers);
         transaction = new LocalTransactionState(sends, consumers);
         flow = new ConsumerFlowControl(context.writer(), consumers.fence());
@@ -204,7 +206,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         try {
             isEnded = true;
             if (monitor.hasFailed()) {
-                link.remove(context.number());
+                release();
             } else {
                 isConfirmed = acknowledgements.awaitConfirmed(limit);
                 endAtBroker(limit, isConnectionClosing);
@@ -228,8 +230,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
         if (!isConnectionClosing) {
             last = requests.begin(
-                    number -> SessionRequestEncoder.closeSession(number, context.number()),
-                    () -> link.remove(context.number()));
+                    number -> SessionRequestEncoder.closeSession(number, context.number()), this::release);
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
@@ -238,8 +239,16 @@ public final class ClientSession implements SessionXaBranches.Owner {
             monitor.awaitAnswer(() -> awaited.isComplete() || !context.phase().isOnLink(), limit, "sessionClose");
         }
         if (isConnectionClosing || monitor.hasFailed()) {
-            link.remove(context.number());
+            release();
         }
+    }
+
+    /** Stops routing frames here and frees the buffers: the application may keep the session, if only through a message. */
+    private void release() {
+        link.remove(context.number());
+        consumers.dropPrefetched();
+        sends.log().trimBuffers();
+        branches.work().trimBuffers();
     }
 
     /** Sends a request that concerns the connection, not this session. Blocks until the response arrives. */

@@ -44,6 +44,11 @@ public final class SessionConsumerSet {
         }
     }
 
+    /** Drops all prefetched deliveries of a session that the broker has closed or will close. */
+    public void dropPrefetched() {
+        list.forEach(consumer -> consumer.deliveries().dropPrefetched());
+    }
+
     boolean contains(ClientConsumer consumer) {
         return list.contains(consumer);
     }

@@ -31,7 +31,9 @@ public final class ResendBufferArena {
     }
 
     private final ArrayDeque<Chunk> spare = new ArrayDeque<>();
-    private Chunk current = new Chunk(CHUNK_LENGTH);
+
+    /** Null until it is needed. */
+    private Chunk current;
 
     public MessageCopy copyOf(EncodedMessageSlice source) {
         int length = source.length();
@@ -44,11 +46,17 @@ public final class ResendBufferArena {
     }
 
     private Chunk withRoomFor(int length) {
-        if (CHUNK_LENGTH - current.end < length) {
+        if (current == null || CHUNK_LENGTH - current.end < length) {
             Chunk next = spare.poll();
             current = next == null ? new Chunk(CHUNK_LENGTH) : next;
         }
         return current;
+    }
+
+    /** Drops the arrays that are kept for reuse. Existing copies stay valid. */
+    public void trim() {
+        spare.clear();
+        current = null;
     }
 
     public void release(MessageCopy piece) {

@@ -184,6 +184,11 @@ public final class UnconfirmedSendLog {
         }
     }
 
+    /** See {@link ResendBufferArena#trim}. */
+    public void trimBuffers() {
+        chunks.trim();
+    }
+
     /** Forgets the sends of the current transaction. */
     void dropTransaction() {
         releaseKept();

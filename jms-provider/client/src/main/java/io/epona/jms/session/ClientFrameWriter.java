@@ -80,6 +80,7 @@ public final class ClientFrameWriter {
         lock.lock();
         try {
             link = null;
+            sends.clear();
             filling.clear();
         } finally {
             lock.unlock();

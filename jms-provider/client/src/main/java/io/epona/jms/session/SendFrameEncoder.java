@@ -47,6 +47,11 @@ final class SendFrameEncoder {
         buffer = null;
     }
 
+    /** Lets go of the last message's array, which may be large. */
+    void clear() {
+        view.wrap(new byte[0]);
+    }
+
     /** @param sequence 0 for a send that is not confirmed */
     void encode(
             OutgoingFrameBuffer to,

@@ -78,6 +78,11 @@ public final class UnpreparedXaWork {
         replay.addEnd(part);
     }
 
+    /** See {@link ResendBufferArena#trim}. */
+    public void trimBuffers() {
+        chunks.trim();
+    }
+
     void drop(BranchXid xid) {
         ended.drop(xid, chunks);
     }

@@ -93,6 +93,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
         if (!inEventLoop()) {
             SharedDaemonThreadFactory.join(List.of(own.thread), END_TIMEOUT_MS);
         }
+        frameMemory.clear();
     }
 
     @Override

@@ -43,6 +43,17 @@ public final class FrameBufferPool {
                 .clear();
     }
 
+    /** Drops the pooled buffers. A closed connection that the application keeps still refers to the pool. */
+    void clear() {
+        lock.lock();
+        try {
+            shorts.clear();
+            longs.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void recycle(ByteBuffer memory) {
         boolean isShort = memory.capacity() == SHORT_LENGTH;
         ArrayDeque<ByteBuffer> kept = isShort ? shorts : longs;

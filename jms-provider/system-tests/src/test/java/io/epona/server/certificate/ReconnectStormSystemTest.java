@@ -17,8 +17,12 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** All connections return after a kill, each with its own socket, TLS handshake and login. {@code -Psoak} has 5,000. */
 class ReconnectStormSystemTest {
     private static final int COUNT = Boolean.getBoolean("epona.soak") ? 5_000 : 100;
+    private static final int THREADS = 8;
     private static final long RECEIVE_TIMEOUT_MS = 30_000;
 
     @TempDir
@@ -57,18 +62,14 @@ class ReconnectStormSystemTest {
         try (EponaRuntime runtime = new EponaRuntime()) {
             broker.awaitReady();
             EponaConnectionFactory factory = new EponaConnectionFactory(uri).with(runtime);
-            List<JMSContext> contexts = IntStream.range(0, COUNT)
-                    .parallel()
-                    .mapToObj(i -> connect(factory))
-                    .toList();
+            List<JMSContext> contexts = inParallel(i -> connect(factory));
 
             broker.close();
             broker = startBroker(config);
             broker.awaitReady();
 
-            for (int i = 0; i < COUNT; i++) {
-                contexts.get(i).createProducer().send(contexts.get(i).createQueue("returned"), i);
-            }
+            inParallel(
+                    i -> contexts.get(i).createProducer().send(contexts.get(i).createQueue("returned"), i));
             assertEquals(COUNT, receiveAll(contexts.get(0)).size());
             assertEquals(List.of(), failures);
             assertEquals(
@@ -78,6 +79,18 @@ class ReconnectStormSystemTest {
                             .toList());
         } finally {
             broker.close();
+        }
+    }
+
+    private static <T> List<T> inParallel(IntFunction<T> task) {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        try {
+            List<CompletableFuture<T>> results = IntStream.range(0, COUNT)
+                    .mapToObj(i -> CompletableFuture.supplyAsync(() -> task.apply(i), threads))
+                    .toList();
+            return results.stream().map(CompletableFuture::join).toList();
+        } finally {
+            threads.shutdownNow();
         }
     }
 

@@ -2,24 +2,34 @@ package io.epona.system.jms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No timer, pool or table of client or broker holds on to a closed connection. */
+@Tag("slow")
 class ClosedConnectionMemoryTest extends JmsTest {
     private static final int CONNECTIONS = 20;
+    private static final int BODY_LENGTH = 60_000;
 
     /** Fewer than the connections: a field may hold the latest object of its kind, such as the last producer. */
     private static final int TOLERANCE = 4;
@@ -29,14 +39,30 @@ class ClosedConnectionMemoryTest extends JmsTest {
                     + "|broker\\.(?:transport|inbound|session))\\.\\w[\\w.]*(?:Connection|Session|Consumer|Socket|Link|Lifecycle"
                     + "|Handler|Buffer|Arena|Sender))\\b(?!\\$)");
 
-    /** Runs a full collection, and counts the live objects that make up connections. */
-    private static Map<String, Long> liveObjects() throws JMException {
-        String histogram = (String) ManagementFactory.getPlatformMBeanServer()
+    private static final Pattern BYTE_ARRAYS = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +\\[B ");
+
+    /** Runs a full collection, and lists the count and size of the live objects of each class. */
+    private static String histogram() throws JMException {
+        return (String) ManagementFactory.getPlatformMBeanServer()
                 .invoke(
                         new ObjectName("com.sun.management:type=DiagnosticCommand"),
                         "gcClassHistogram",
                         new Object[] {null},
                         new String[] {String[].class.getName()});
+    }
+
+    private static long liveArrayBytes() throws JMException {
+        return Long.parseLong(BYTE_ARRAYS
+                .matcher(histogram())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+    }
+
+    /** Counts the live objects that make up connections. */
+    private static Map<String, Long> liveObjects() throws JMException {
+        String histogram = histogram();
         Map<String, Long> counts = new TreeMap<>();
         ROW.matcher(histogram)
                 .results()
@@ -82,5 +108,37 @@ class ClosedConnectionMemoryTest extends JmsTest {
             retained.values().removeIf(count -> count <= TOLERANCE);
             assertEquals(Map.of(), retained);
         }
+    }
+
+    /** Each session has a send buffer, resend buffers and a prefetched message, all of about the size of a body. */
+    private Message receiveOnNewConnection() throws Exception {
+        try (Connection connection = connect()) {
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            Queue queue = session.createTemporaryQueue();
+            MessageProducer producer = session.createProducer(queue);
+            MessageConsumer consumer = session.createConsumer(queue);
+            producer.send(session.createMessage());
+            for (int i = 0; i < 4; i++) {
+                producer.send(session.createTextMessage("x".repeat(BODY_LENGTH)));
+            }
+            session.commit();
+            return consumer.receive(TIMEOUT_MS);
+        }
+    }
+
+    /** A received message refers to its session, to acknowledge it. */
+    @Test
+    void shouldFreeTheBuffersOfAClosedSessionThatIsStillReferenced() throws Exception {
+        List<Message> kept = new ArrayList<>();
+        for (int i = 0; i < CONNECTIONS; i++) {
+            kept.add(receiveOnNewConnection());
+            assertNotNull(kept.get(i));
+        }
+
+        long withMessages = liveArrayBytes();
+        kept.clear();
+        long perMessage = (withMessages - liveArrayBytes()) / CONNECTIONS;
+
+        assertTrue(perMessage < BODY_LENGTH / 2, "perMessage=" + perMessage);
     }
 }

@@ -1,7 +1,9 @@
-package io.epona.broker;
+package io.epona.broker.inbound;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.EponaBroker;
+import io.epona.broker.WireClient;
 import io.epona.broker.settings.Budgets;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DisconnectDecoder;
