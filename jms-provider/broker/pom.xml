@@ -47,7 +47,7 @@
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
                 <executions>
-                    <!-- The simulated disk, which the tests of journal and broker share. -->
+                    <!-- The simulated disk and cluster, which the tests of several modules share. -->
                     <execution>
                         <id>add-fixtures</id>
                         <goals>
@@ -56,6 +56,7 @@
                         <configuration>
                             <sources>
                                 <source>${epona.root}/journal/src/fixtures/java</source>
+                                <source>${project.basedir}/src/fixtures/java</source>
                             </sources>
                         </configuration>
                     </execution>

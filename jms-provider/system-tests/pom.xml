@@ -150,6 +150,19 @@
                             </sources>
                         </configuration>
                     </execution>
+                    <!-- The simulated disk and cluster. -->
+                    <execution>
+                        <id>add-fixtures</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>${epona.root}/journal/src/fixtures/java</source>
+                                <source>${epona.root}/jms-provider/broker/src/fixtures/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>

@@ -2,6 +2,7 @@ package io.epona.broker.simulation;
 
 import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.SimulatedCrash;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConnectionEncoder;

@@ -6,6 +6,7 @@ import io.epona.broker.replica.SimulatedCluster;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.SimulatedCrash;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;

@@ -1,0 +1,43 @@
+package io.epona.system.simulation;
+
+import jakarta.jms.Connection;
+
+/** A JMS connection, and what its application knows about its state. */
+final class ApplicationConnection {
+    private final Connection connection;
+    private final boolean isFirst;
+    private boolean hasFailed;
+    private boolean isAbandoned;
+
+    ApplicationConnection(Connection connection, boolean isFirst) {
+        this.connection = connection;
+        this.isFirst = isFirst;
+    }
+
+    Connection jms() {
+        return connection;
+    }
+
+    /** Whether the application has had no connection before, which the broker might still know. */
+    boolean isFirst() {
+        return isFirst;
+    }
+
+    void onFailed() {
+        hasFailed = true;
+    }
+
+    /** Whether the exception listener has reported a permanent failure. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** Makes all workers return, so that the connection is closed with their sessions open. */
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isUsable() {
+        return !hasFailed && !isAbandoned;
+    }
+}

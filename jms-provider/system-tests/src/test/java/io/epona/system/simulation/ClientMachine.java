@@ -1,0 +1,56 @@
+package io.epona.system.simulation;
+
+import io.epona.jms.EponaRuntime;
+import io.epona.jms.SimulatedRuntimes;
+import io.epona.system.simulation.world.NetworkPath;
+import io.epona.system.simulation.world.SimulatedClientPlatform;
+import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.SimulatedProcess;
+import io.epona.system.simulation.world.VirtualScheduler;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A client process with its applications, which share an event loop and may share sockets. */
+final class ClientMachine {
+    private final VirtualScheduler scheduler;
+    private final SimulatedNetwork network;
+    private final NetworkPath path;
+    private final List<Application> applications = new ArrayList<>();
+    private SimulatedProcess process;
+    private EponaRuntime runtime;
+
+    ClientMachine(VirtualScheduler scheduler, SimulatedNetwork network, NetworkPath path) {
+        this.scheduler = scheduler;
+        this.network = network;
+        this.path = path;
+        start();
+    }
+
+    /** Starts a new process, which runs the applications of the last one. */
+    void start() {
+        process = new SimulatedProcess(scheduler);
+        runtime = SimulatedRuntimes.on(new SimulatedClientPlatform(process, network, path));
+        applications.forEach(application -> application.start(process, runtime));
+    }
+
+    void run(Application application) {
+        applications.add(application);
+        application.start(process, runtime);
+    }
+
+    List<Application> applications() {
+        return applications;
+    }
+
+    SimulatedProcess process() {
+        return process;
+    }
+
+    EponaRuntime runtime() {
+        return runtime;
+    }
+
+    NetworkPath path() {
+        return path;
+    }
+}

@@ -1,0 +1,140 @@
+package io.epona.system.simulation;
+
+import io.epona.system.simulation.history.Reader;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Consumes one source in batches, by {@code receive} or with a listener. It is done when the faults have ended and no
+ * message has come for a while. It keeps an idle consumer open, so that one that a fault has left without deliveries is found.
+ */
+final class ConsumerWorker implements Worker {
+    private static final int RECEIVE_TIMEOUT_MS = 2_500;
+
+    private final Workload workload;
+    private final Random random;
+    private final Source source;
+    private final Mode mode;
+    private final boolean isListening;
+    private final long maxProcessingNs;
+    private long activeNs;
+    private int untilSettlement;
+    private int untilClose;
+    private boolean isDone;
+
+    ConsumerWorker(Workload workload, Source source) {
+        this.workload = workload;
+        this.random = workload.random;
+        this.source = source;
+        mode = Scenario.oneOf(random, workload.scenario.modes(Mode.AUTO, Mode.DUPS_OK, Mode.CLIENT, Mode.INDIVIDUAL));
+        isListening = mode != Mode.XA && workload.uses(Feature.LISTENERS, 2);
+        boolean isLimited = source == Source.REFUSING || source == Source.BLOCKING;
+        maxProcessingNs = VirtualScheduler.ms(Scenario.oneOf(random, isLimited ? List.of(50, 600) : List.of(0, 0, 30)));
+    }
+
+    @Override
+    public Mode mode() {
+        return mode;
+    }
+
+    @Override
+    public void work(RecordingSession session) throws JMSException {
+        do {
+            consume(session);
+        } while (!isDone && session.isUsable() && random.nextBoolean());
+    }
+
+    private void consume(RecordingSession session) throws JMSException {
+        Reader reader = session.newReader(source, source != Source.COMPETED);
+        workload.observer.trace("open consumer " + source);
+        MessageConsumer consumer = source.subscribe(session.jms());
+        activeNs = workload.scheduler.nowNs();
+        untilClose = 1 + random.nextInt(60);
+        if (isListening) {
+            listen(session, consumer, reader);
+        } else {
+            receive(session, consumer, reader);
+        }
+        workload.observer.trace("close consumer");
+        consumer.close();
+        if (session.isUsable() && (workload.isDraining() || !workload.uses(Feature.REQUEUING, 3))) {
+            commit(session);
+            isDone = workload.isDrained(activeNs);
+        }
+    }
+
+    private boolean isToClose(RecordingSession session) {
+        return !session.isUsable() || untilClose <= 0 && !workload.isDraining() || workload.isDrained(activeNs);
+    }
+
+    private void receive(RecordingSession session, MessageConsumer consumer, Reader reader) throws JMSException {
+        while (!isToClose(session)) {
+            if (session.begin()) {
+                Message message =
+                        random.nextInt(10) == 0 ? consumer.receiveNoWait() : consumer.receive(RECEIVE_TIMEOUT_MS);
+                if (message == null) {
+                    commit(session);
+                } else {
+                    process(session, reader, message);
+                }
+            }
+        }
+    }
+
+    private void listen(RecordingSession session, MessageConsumer consumer, Reader reader) throws JMSException {
+        consumer.setMessageListener(message -> {
+            try {
+                if (session.isUsable()) {
+                    process(session, reader, message);
+                } else {
+                    session.onReceived(reader, message);
+                }
+            } catch (JMSException e) {
+                workload.observer.onException("listener", source, e, false);
+                session.giveUp();
+            } catch (AssertionError | RuntimeException e) {
+                workload.scheduler.fail(e);
+            }
+        });
+        Coroutine.await(() -> isToClose(session));
+    }
+
+    private void process(RecordingSession session, Reader reader, Message message) throws JMSException {
+        session.onReceived(reader, message);
+        untilClose--;
+        activeNs = workload.scheduler.nowNs();
+        if (maxProcessingNs > 0) {
+            Coroutine.delay(random.nextLong(maxProcessingNs));
+        }
+        boolean mayFail = !workload.isDraining();
+        boolean isForwarding = mayFail && mode.isTransacted() && workload.uses(Feature.FORWARDING, 2);
+        if (isForwarding && !session.send(SendStyle.draw(workload, Target.SINK, true, false))
+                || mayFail && workload.uses(Feature.REQUEUING, 12)) {
+            session.rollBack();
+        } else if (--untilSettlement <= 0) {
+            untilSettlement = 1 + random.nextInt(6);
+            commit(session);
+        }
+    }
+
+    private void commit(RecordingSession session) throws JMSException {
+        if (!session.commit()) {
+            activeNs = workload.scheduler.nowNs();
+        }
+    }
+
+    @Override
+    public boolean isDone() {
+        return isDone;
+    }
+
+    @Override
+    public String toString() {
+        return (isListening ? "listener " : "consumer ") + mode + " " + source;
+    }
+}

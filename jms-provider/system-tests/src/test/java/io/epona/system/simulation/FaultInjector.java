@@ -1,0 +1,236 @@
+package io.epona.system.simulation;
+
+import io.epona.protocol.Protocol;
+import io.epona.system.simulation.history.Failure;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.SimulatedSocket;
+import io.epona.system.simulation.world.SimulatedStream;
+import io.epona.system.simulation.world.VirtualScheduler;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/** Injects a limited number of faults while calls are under way. Each ends by itself, and they may overlap. */
+final class FaultInjector {
+    private final Workload workload;
+    private final Scenario scenario;
+    private final VirtualScheduler scheduler;
+    private final Random random;
+    private final SimulatedNetwork network;
+    private final SimulatedBroker broker;
+    private final List<ClientMachine> machines;
+    private final List<Fault> kinds;
+    private final int oneInCalls;
+    private int remainingCount;
+    private long endNs;
+    private int lateHelloCount;
+    private boolean hasOutlastedRetention;
+    private boolean isStopped;
+
+    FaultInjector(Workload workload, SimulatedNetwork network, SimulatedBroker broker, List<ClientMachine> machines) {
+        this.workload = workload;
+        this.scenario = workload.scenario;
+        this.scheduler = workload.scheduler;
+        this.random = workload.random;
+        this.network = network;
+        this.broker = broker;
+        this.machines = machines;
+        kinds = List.copyOf(scenario.faults());
+        remainingCount = kinds.isEmpty() ? 0 : 4 + random.nextInt(30);
+        oneInCalls = Scenario.oneOf(random, List.of(2, 5, 12));
+    }
+
+    void start() {
+        workload.setBeforeCall(() -> injectSoon(oneInCalls));
+        network.onConnected(this::onConnected);
+    }
+
+    /** Injects no further fault, and returns when the last one ends. */
+    long stop() {
+        isStopped = true;
+        network.repair();
+        broker.crashAtDiskOperation(0, null);
+        return endNs;
+    }
+
+    private void injectSoon(int oneIn) {
+        if (remainingCount > 0 && random.nextInt(oneIn) == 0) {
+            remainingCount--;
+            scheduler.after(logUniform(1_000, VirtualScheduler.ms(20)), this::inject);
+        }
+    }
+
+    private void onConnected(SimulatedSocket socket) {
+        if (lateHelloCount > 0 && !isStopped) {
+            lateHelloCount--;
+            socket.toBroker().stall(begin(Fault.LATE_HELLO, drawDurationNs()));
+        }
+        // A fault during a resume.
+        injectSoon(8);
+    }
+
+    private long logUniform(long min, long max) {
+        return (long) (min * StrictMath.pow((double) max / min, random.nextDouble()));
+    }
+
+    /** Around each of the timeouts of client and broker. */
+    private long drawDurationNs() {
+        long silenceMs = 3L * scenario.heartbeatMs();
+        int kind = random.nextInt(10);
+        if (kind < 3 && scenario.has(Feature.LONG_OUTAGE) && !hasOutlastedRetention) {
+            hasOutlastedRetention = true;
+            return VirtualScheduler.ms(Protocol.MIN_PRODUCER_RETENTION_MS + random.nextLong(10 * silenceMs));
+        }
+        long ms =
+                switch (kind) {
+                    case 0, 1, 2, 8, 9 -> logUniform(1, silenceMs);
+                    case 3, 4 -> silenceMs + random.nextLong(silenceMs);
+                    case 5, 6 -> scenario.graceMs() + random.nextLong(3 * silenceMs);
+                    default -> scenario.resumeTimeoutMs() + random.nextLong(3 * silenceMs);
+                };
+        return VirtualScheduler.ms(ms);
+    }
+
+    /** Notes that a fault takes effect now, and returns its duration. */
+    private long begin(Fault fault, long durationNs) {
+        workload.observer.count(fault.name(), "durationMs=" + TimeUnit.NANOSECONDS.toMillis(durationNs));
+        endNs = Math.max(endNs, scheduler.nowNs() + durationNs);
+        return durationNs;
+    }
+
+    private void inject() {
+        Fault fault = Scenario.oneOf(random, kinds);
+        ClientMachine machine = Scenario.oneOf(random, machines);
+        if (isStopped || !machine.process().isAlive()) {
+            return;
+        }
+        workload.observer.trace("next fault " + fault + " machine=" + machines.indexOf(machine));
+        switch (fault) {
+            case PAUSE_CLIENT -> machine.process().pause(begin(fault, drawDurationNs()));
+            case PARTITION -> machine.path().partition(begin(fault, drawDurationNs()));
+            case SLOW_LINK -> machine.path().slowDown(logUniform(20_000, 500_000), begin(fault, drawDurationNs()));
+            case KILL_CLIENT -> kill(machine);
+            case INTERRUPT -> interrupt(machine);
+            case CUT, HALF_OPEN, LATE_FRAMES, LATE_HELLO, LATE_RESPONSES ->
+                anyOf(network.socketsOf(machine.process())).ifPresent(socket -> injectInto(socket, fault));
+            default -> injectIntoBroker(fault);
+        }
+    }
+
+    private <T> Optional<T> anyOf(List<T> values) {
+        return values.isEmpty() ? Optional.empty() : Optional.of(Scenario.oneOf(random, values));
+    }
+
+    private void kill(ClientMachine machine) {
+        network.kill(machine.process(), random.nextBoolean());
+        workload.uncompleted.values().removeIf(sender -> sender.isIn(machine.process()));
+        scheduler.after(begin(Fault.KILL_CLIENT, logUniform(1_000_000, VirtualScheduler.ms(3_000))), machine::start);
+    }
+
+    private void interrupt(ClientMachine machine) {
+        anyOf(machine.applications())
+                .flatMap(application -> anyOf(application.workerThreads()))
+                .ifPresent(thread -> {
+                    begin(Fault.INTERRUPT, 0);
+                    thread.interruptCall();
+                });
+    }
+
+    private void injectInto(SimulatedSocket socket, Fault fault) {
+        SimulatedStream stream = random.nextBoolean() ? socket.toBroker() : socket.toClient();
+        SimulatedStream opposite = stream == socket.toBroker() ? socket.toClient() : socket.toBroker();
+        switch (fault) {
+            case CUT ->
+                stream.breakOffAfter(drawCutLength(), () -> {
+                    begin(fault, 0);
+                    stream.reset(drawResetDelayNs());
+                    opposite.reset(drawResetDelayNs());
+                });
+            case HALF_OPEN -> stream.breakOffAfter(drawCutLength(), () -> leaveHalfOpen(stream, opposite));
+            case LATE_RESPONSES -> socket.toClient().stall(begin(fault, drawDurationNs()));
+            case LATE_FRAMES -> delayFrames(socket);
+            default -> {
+                lateHelloCount++;
+                socket.toClient().reset(0);
+            }
+        }
+    }
+
+    private long drawCutLength() {
+        return logUniform(1, random.nextInt(4) == 0 ? 100_000 : 400);
+    }
+
+    private long drawResetDelayNs() {
+        return logUniform(1_000, VirtualScheduler.ms(100));
+    }
+
+    private void leaveHalfOpen(SimulatedStream broken, SimulatedStream opposite) {
+        begin(Fault.HALF_OPEN, 0);
+        int kind = random.nextInt(4);
+        if (kind > 0) {
+            opposite.breakOff();
+        }
+        if (kind > 1) {
+            (kind == 2 ? broken : opposite).reset(drawResetDelayNs());
+        }
+    }
+
+    /** As a proxy does that still has data for the broker when its client is gone. */
+    private void delayFrames(SimulatedSocket socket) {
+        long durationNs = begin(Fault.LATE_FRAMES, drawDurationNs());
+        socket.toBroker().stall(durationNs);
+        int kind = random.nextInt(3);
+        if (kind == 0) {
+            socket.toClient().reset(random.nextLong(durationNs + 1));
+        } else if (kind == 1) {
+            socket.toClient().breakOff();
+        }
+    }
+
+    private void injectIntoBroker(Fault fault) {
+        if (!broker.isRunning()) {
+            return;
+        }
+        switch (fault) {
+            case PAUSE_BROKER -> broker.pause(begin(fault, drawDurationNs()));
+            case SLOW_DISK -> broker.stallDisk(begin(fault, drawDurationNs()));
+            case FULL_DISK -> {
+                broker.setDiskFull(true);
+                scheduler.after(begin(fault, drawDurationNs()), () -> broker.setDiskFull(false));
+            }
+            case REVOKE_PERMISSION -> {
+                broker.changeUsers(Scenario.users("revoked.txt"));
+                scheduler.after(
+                        begin(fault, drawDurationNs()), () -> broker.changeUsers(Scenario.users("granted.txt")));
+            }
+            case RESTART -> restart(fault, SimulatedBroker.Stop.GRACEFUL, Failure.RESTART);
+            case KILL_BROKER -> crash(() -> restart(fault, SimulatedBroker.Stop.KILL, Failure.CRASH));
+            case POWER_LOSS -> crash(() -> restart(fault, SimulatedBroker.Stop.POWER_LOSS, Failure.POWER_LOSS));
+            default -> throw new IllegalArgumentException("no fault of the broker: fault=" + fault);
+        }
+    }
+
+    private void crash(Runnable crash) {
+        if (random.nextBoolean()) {
+            crash.run();
+        } else {
+            broker.crashAtDiskOperation(random.nextInt(6), crash);
+        }
+    }
+
+    private void restart(Fault fault, SimulatedBroker.Stop how, Failure failure) {
+        boolean isFailover = scenario.has(Feature.CLUSTER);
+        long downNs = begin(fault, VirtualScheduler.ms(5) + drawDurationNs());
+        if (isFailover) {
+            workload.observer.count("failover", "");
+        }
+        broker.stop(how);
+        workload.history.onBrokerFailure(failure);
+        scheduler.after(downNs, () -> {
+            workload.observer.trace("broker starts");
+            broker.start();
+        });
+    }
+}

@@ -1,0 +1,34 @@
+package io.epona.system.simulation;
+
+/** The parts of the workload and the settings of which a seed enables a random subset. */
+enum Feature {
+    ASYNC_SENDS,
+    NON_PERSISTENT,
+    DURABILITY_LEVELS,
+    LARGE_MESSAGES,
+    COMPRESSION,
+    TRANSACTIONS,
+    XA,
+    /** A consumer's transactions also send. */
+    FORWARDING,
+    LISTENERS,
+    /** Consumers roll back, recover, and close with unacknowledged messages. */
+    REQUEUING,
+    TOPIC,
+    COMPETING_CONSUMERS,
+    REFUSING_QUEUE,
+    BLOCKING_QUEUE,
+    PERMISSIONS,
+    /** Non-persistent messages fill most of the heap budget from the start. */
+    SMALL_HEAP,
+    /** The broker remembers only two rejections of a producer, and only the latest XA outcome. */
+    TINY_TABLES,
+    /** An outage outlasts the broker's retention of producers. */
+    LONG_OUTAGE,
+    CLUSTER,
+    SHARED_SOCKETS,
+    /** One machine's link is always slow. Only in a scenario without faults. */
+    SLOW_MACHINE,
+    /** A subscriber works off a backlog while another topic of its subscription is busy. Only without faults. */
+    CATCH_UP
+}

@@ -1,0 +1,105 @@
+package io.epona.system.simulation;
+
+import io.epona.protocol.ErrorCode;
+import io.epona.system.simulation.history.Outcome;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.JMSException;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Writes the trace of a run, counts what has occurred in it, and judges whether an exception is allowed. */
+final class Observer {
+    /** What a fault, a limit or a permission may cause. Any other code shows a bug in client or broker. */
+    private static final Set<ErrorCode> EXPLICABLE = EnumSet.of(
+            ErrorCode.CONNECT_FAILED,
+            ErrorCode.TOO_MANY_CONNECTIONS,
+            ErrorCode.SEND_TIMED_OUT,
+            ErrorCode.RESOURCES_EXHAUSTED,
+            ErrorCode.TRANSACTION_ROLLED_BACK,
+            ErrorCode.OUTCOME_UNKNOWN,
+            ErrorCode.TAKEN_BY_OTHERS,
+            ErrorCode.INTERRUPTED,
+            ErrorCode.NOT_AUTHORIZED);
+
+    private static final String FORGOTTEN = "no longer remembers it";
+
+    /** Texts that tell apart the causes behind one code. */
+    static final List<String> CAUSES =
+            List.of("destination is full", "heap budget is exhausted", "disk is full", "not allowed:");
+
+    private final VirtualScheduler scheduler;
+    private final Scenario scenario;
+    private Consumer<String> trace;
+    private Set<String> occurred;
+
+    /** @param occurred collects the kinds of faults and outcomes */
+    Observer(VirtualScheduler scheduler, Scenario scenario, Consumer<String> trace, Set<String> occurred) {
+        this.scheduler = scheduler;
+        this.scenario = scenario;
+        this.trace = trace;
+        this.occurred = occurred;
+    }
+
+    void trace(String text) {
+        String who = Thread.currentThread() instanceof Coroutine own ? own.getName() : "world";
+        trace.accept(TimeUnit.NANOSECONDS.toMicros(scheduler.nowNs()) + " us " + who + ": " + text);
+    }
+
+    /** Ignores what the threads do while they are aborted. */
+    void stopTracing() {
+        trace = line -> {};
+        occurred = new HashSet<>();
+    }
+
+    /** Traces an event of a kind that the fixed seeds must reach. */
+    void count(String kind, String details) {
+        occurred.add(kind);
+        trace(kind + " " + details);
+    }
+
+    /**
+     * Judges the exception of a call, and clears the caller's interrupt.
+     *
+     * @param mayBeRejected whether the call may fail even in a healthy scenario
+     * @return what the exception says about the effect of the call
+     */
+    Outcome onException(String call, Object subject, JMSException e, boolean mayBeRejected) {
+        Thread.interrupted();
+        ErrorCode code = codeOf(e);
+        count(call + " " + code, subject + " " + e.getMessage());
+        CAUSES.stream().filter(e.getMessage()::contains).forEach(occurred::add);
+        if (e.getMessage().contains(FORGOTTEN)) {
+            onForgotten(e);
+        }
+        boolean isUnknown = code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERRUPTED;
+        if (!EXPLICABLE.contains(code)) {
+            fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
+        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected)) {
+            fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
+        }
+        return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
+    }
+
+    private void onForgotten(JMSException e) {
+        boolean isTiny = scenario.has(Feature.TINY_TABLES);
+        if (isTiny != scenario.has(Feature.LONG_OUTAGE)) {
+            occurred.add(isTiny ? "forgotten rejection" : "forgotten producer");
+        } else if (!isTiny) {
+            fail("outcome was forgotten within the broker's bounds: " + e.getMessage(), e);
+        }
+    }
+
+    static ErrorCode codeOf(JMSException e) {
+        return ErrorCode.of(Integer.parseInt(e.getErrorCode().substring("EPONA-".length())));
+    }
+
+    /** Ends the run. Unlike an exception, this also works in a listener. */
+    void fail(String problem, Exception cause) {
+        scheduler.fail(new AssertionError(problem, cause));
+    }
+}

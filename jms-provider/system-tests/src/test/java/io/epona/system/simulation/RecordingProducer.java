@@ -1,0 +1,117 @@
+package io.epona.system.simulation;
+
+import io.epona.protocol.Durability;
+import io.epona.system.simulation.history.Outcome;
+import io.epona.system.simulation.history.Work;
+import io.epona.system.simulation.world.Coroutine;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** Sends the messages of one session, and records their outcomes in the history. */
+final class RecordingProducer {
+    private final Workload workload;
+    private final Session session;
+    private final int number;
+    private final MessageProducer producer;
+    /** The asynchronous sends in the order in which their listeners must be called. */
+    private final Queue<Integer> uncompleted = new ArrayDeque<>();
+
+    RecordingProducer(Workload workload, Session session, int number) throws JMSException {
+        this.workload = workload;
+        this.session = session;
+        this.number = number;
+        this.producer = session.createProducer(null);
+    }
+
+    /** Sends outside a transaction; returns false if the call has thrown. */
+    boolean send(SendStyle style) {
+        Work work = workload.history.begin(number, true);
+        workload.history.setOutcome(work, Outcome.UNKNOWN);
+        Consumer<JMSException> onOutcome = failure -> record(work, style, failure);
+        try {
+            call(work, style, onOutcome);
+            if (!style.isAsync()) {
+                onOutcome.accept(null);
+            }
+            return true;
+        } catch (JMSException e) {
+            onOutcome.accept(e);
+            return false;
+        }
+    }
+
+    /** Sends in a transaction, whose commit decides the outcome; returns false if the call has thrown. */
+    boolean send(SendStyle style, Work transaction) {
+        try {
+            call(transaction, style, failure -> {});
+            return true;
+        } catch (JMSException e) {
+            workload.observer.onException("transacted send", transaction, e, false);
+            return false;
+        }
+    }
+
+    private void record(Work work, SendStyle style, JMSException failure) {
+        String call = style.isAsync() ? "async send" : "send";
+        boolean mayBeRejected = style.target().mayReject();
+        if (failure != null) {
+            workload.history.setOutcome(work, workload.observer.onException(call, work, failure, mayBeRejected));
+        } else if (style.isPersistent() || workload.scenario.isHealthy() && !mayBeRejected) {
+            // Otherwise the message was not confirmed, and may be lost with its socket or be rejected silently.
+            workload.observer.count(call + " confirmed", work.toString());
+            workload.history.setOutcome(work, Outcome.CONFIRMED);
+        }
+    }
+
+    private void call(Work work, SendStyle style, Consumer<JMSException> onOutcome) throws JMSException {
+        List<String> sources =
+                style.target().sources().stream().map(Source::label).toList();
+        int id = workload.history.send(work, sources, style.survives(workload.scenario.durability()));
+        workload.observer.trace("send m" + id + " " + work + " " + style);
+        Message message = MessageBodies.create(session, id, style.length());
+        if (style.level() != null) {
+            message.setStringProperty(Durability.PROPERTY, style.level().label());
+        }
+        producer.setDeliveryMode(style.isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT);
+        if (style.isAsync()) {
+            producer.send(style.target().in(session), message, new Completion(id, onOutcome));
+            uncompleted.add(id);
+            workload.uncompleted.put(id, Coroutine.current());
+        } else {
+            producer.send(style.target().in(session), message);
+        }
+    }
+
+    private final class Completion implements CompletionListener {
+        private final int id;
+        private final Consumer<JMSException> onOutcome;
+
+        Completion(int id, Consumer<JMSException> onOutcome) {
+            this.id = id;
+            this.onOutcome = onOutcome;
+        }
+
+        @Override
+        public void onCompletion(Message message) {
+            onException(message, null);
+        }
+
+        @Override
+        public void onException(Message message, Exception failure) {
+            if (!Objects.equals(uncompleted.poll(), id)) {
+                workload.observer.fail("completion is repeated or out of order: message=m" + id, failure);
+            }
+            workload.uncompleted.remove(id);
+            onOutcome.accept((JMSException) failure);
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.epona.system.simulation;
+
+import io.epona.protocol.ErrorCode;
+import io.epona.system.simulation.history.History;
+import io.epona.system.simulation.history.Outcome;
+import io.epona.system.simulation.history.Reader;
+import io.epona.system.simulation.history.Work;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** A JMS session that records in the history what it does, and reads each exception as the manual says. */
+final class RecordingSession {
+    private static final int MAX_COMMIT_ATTEMPTS = 3;
+
+    private final Workload workload;
+    private final History history;
+    private final Observer observer;
+    private final ApplicationConnection connection;
+    private final Mode mode;
+    private final int number;
+    private final Session session;
+    private final RecordingProducer producer;
+    /** Null unless the mode is XA. */
+    private final XaCoordinator.Resource resource;
+
+    /** The messages that have been received since the last settlement. */
+    private final List<Received> unsettled = new ArrayList<>();
+    /** Null between two settlements. */
+    private Work work;
+
+    private boolean mayBeRejected;
+    private boolean hasReliableAcknowledgements = true;
+    private boolean isInDoubt;
+
+    private record Received(Message message, Work work) {}
+
+    RecordingSession(Workload workload, ApplicationConnection connection, Mode mode, XaCoordinator coordinator)
+            throws JMSException {
+        this.workload = workload;
+        this.history = workload.history;
+        this.observer = workload.observer;
+        this.connection = connection;
+        this.mode = mode;
+        this.number = history.newSession();
+        observer.trace("open session " + mode);
+        if (mode == Mode.XA) {
+            XASession xa = ((XAConnection) connection.jms()).createXASession();
+            session = xa.getSession();
+            resource = coordinator.enlist(xa.getXAResource(), connection);
+        } else {
+            session = connection.jms().createSession(mode.sessionMode());
+            resource = null;
+        }
+        producer = new RecordingProducer(workload, session, number);
+    }
+
+    Session jms() {
+        return session;
+    }
+
+    /** False once the connection has ended, or the application has given up learning an outcome. */
+    boolean isUsable() {
+        return connection.isUsable() && !isInDoubt;
+    }
+
+    /** A call has failed in a way that leaves the state of the current work open. */
+    void giveUp() {
+        isInDoubt = true;
+    }
+
+    /** @param isSole whether no other worker consumes the source */
+    Reader newReader(Source source, boolean isSole) {
+        boolean isHealthy = workload.scenario.isHealthy();
+        boolean isExclusive = isSole && connection.isFirst();
+        // After a long outage two consumers may process a message, and automatic acknowledgement does not report it.
+        hasReliableAcknowledgements &= isExclusive || isHealthy;
+        return history.newReader(source.label(), number, isExclusive, !isHealthy);
+    }
+
+    /** Begins the next work unless there is one; returns false if that has failed. */
+    boolean begin() {
+        if (work == null) {
+            work = history.begin(number, !mode.isAutomatic());
+            mayBeRejected = false;
+            if (mode.isAutomatic()) {
+                history.setOutcome(work, Outcome.UNKNOWN);
+            } else if (resource != null && !resource.start(work)) {
+                work = null;
+            }
+        }
+        return work != null;
+    }
+
+    /** Returns false if the call has thrown; a transaction must then be rolled back. */
+    boolean send(SendStyle style) {
+        if (!mode.isTransacted()) {
+            return producer.send(style);
+        }
+        boolean isBegun = begin();
+        mayBeRejected |= style.target().mayReject();
+        return isBegun && producer.send(style, work);
+    }
+
+    void onReceived(Reader reader, Message message) throws JMSException {
+        begin();
+        Work own = mode == Mode.INDIVIDUAL ? history.begin(number, true) : work;
+        int id = MessageBodies.verifiedId(message);
+        observer.count(message.getJMSRedelivered() ? "redelivery" : "delivery", "m" + id + " " + own);
+        history.receive(own, reader, id);
+        if (!mode.isAutomatic()) {
+            unsettled.add(new Received(message, own));
+        }
+    }
+
+    /** Commits or acknowledges the current work; returns whether that was confirmed. */
+    boolean commit() throws JMSException {
+        if (work == null || mode.isAutomatic()) {
+            return true;
+        }
+        Work settled = work;
+        List<Received> received = new ArrayList<>(unsettled);
+        work = null;
+        unsettled.clear();
+        workload.beforeCall();
+        if (mode == Mode.INDIVIDUAL) {
+            return acknowledgeEach(received);
+        } else if (mode == Mode.XA) {
+            resource.commit(settled, mayBeRejected);
+        } else if (mode == Mode.TRANSACTED) {
+            settle("commit", settled, session::commit, MAX_COMMIT_ATTEMPTS);
+        } else if (!received.isEmpty()) {
+            settle("acknowledge", settled, received.get(0).message()::acknowledge, 1);
+        }
+        return settled.outcome() == Outcome.CONFIRMED || settled.isEmpty();
+    }
+
+    private boolean acknowledgeEach(List<Received> received) throws JMSException {
+        Collections.shuffle(received, workload.random);
+        for (Received each : received) {
+            settle("individual acknowledge", each.work(), each.message()::acknowledge, 1);
+            if (each.work().outcome() != Outcome.CONFIRMED) {
+                session.recover();
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private interface Call {
+        void run() throws JMSException;
+    }
+
+    /** A commit with an unknown outcome is repeated to learn it; then only a rollback says that it has had no effect. */
+    private void settle(String name, Work settled, Call call, int maxAttempts) {
+        history.setOutcome(settled, Outcome.UNKNOWN);
+        for (int attempt = 1; attempt <= maxAttempts && settled.outcome() == Outcome.UNKNOWN; attempt++) {
+            observer.trace(name + " " + settled);
+            try {
+                call.run();
+                observer.count(name + (attempt == 1 ? " confirmed" : " confirmed on a retry"), settled.toString());
+                history.setOutcome(settled, Outcome.CONFIRMED);
+            } catch (JMSException e) {
+                Outcome outcome = observer.onException(name, settled, e, mayBeRejected);
+                boolean isRolledBack = Observer.codeOf(e) == ErrorCode.TRANSACTION_ROLLED_BACK;
+                history.setOutcome(settled, attempt == 1 || isRolledBack ? outcome : Outcome.UNKNOWN);
+            }
+        }
+        isInDoubt |= settled.outcome() == Outcome.UNKNOWN;
+    }
+
+    /** Rolls back or recovers the current work. */
+    void rollBack() throws JMSException {
+        if (work == null || mode.isAutomatic()) {
+            return;
+        }
+        Work undone = work;
+        work = null;
+        unsettled.clear();
+        observer.count(mode.isTransacted() ? "rollback" : "recover", undone.toString());
+        workload.beforeCall();
+        if (mode == Mode.XA) {
+            resource.rollBack(undone);
+        } else if (mode == Mode.TRANSACTED) {
+            session.rollback();
+        } else {
+            session.recover();
+        }
+    }
+
+    /** Closes the session with whatever it has not settled, or leaves that to the close of an abandoned connection. */
+    void end() throws JMSException {
+        if (mode == Mode.XA) {
+            rollBack();
+        }
+        if (connection.isUsable()) {
+            observer.trace("close session");
+            workload.beforeCall();
+            session.close();
+            // The close of a failed connection throws nothing, and its exception listener may not have run yet.
+            Coroutine.delay(VirtualScheduler.ms(5));
+            if (mode.isAutomatic() && work != null && hasReliableAcknowledgements && !connection.hasFailed()) {
+                observer.count("automatic acknowledgements confirmed", work.toString());
+                history.setOutcome(work, Outcome.CONFIRMED);
+            }
+        }
+    }
+}

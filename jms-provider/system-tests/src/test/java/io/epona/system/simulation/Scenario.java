@@ -1,0 +1,219 @@
+package io.epona.system.simulation;
+
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.JournalConfig;
+import io.epona.protocol.Durability;
+import io.epona.protocol.Protocol;
+import io.epona.system.simulation.world.SimulatedBroker;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * What a seed enables, and the settings that client and broker must agree on. One seed in four is <em>healthy</em>: it has no
+ * faults, and there every call must succeed unless its own destination rejects it.
+ */
+record Scenario(
+        Set<Feature> features,
+        Set<Fault> faults,
+        Durability durability,
+        int heartbeatMs,
+        int graceMs,
+        int resumeTimeoutMs) {
+    static final int KIB = 1024;
+    static final int MIB = 1024 * KIB;
+    /** Of a {@link Feature#SLOW_MACHINE}; a large message takes longer than three heartbeats. */
+    static final int SLOW_BYTES_PER_S = 300 * KIB;
+
+    static final int MAX_MESSAGE_LENGTH = 2 * MIB;
+
+    private static final int HEALTHY_ONE_IN = 4;
+    private static final int LIMITED_QUEUE_LENGTH = 4;
+    private static final long HOUR_MS = 3_600_000;
+
+    static Scenario draw(long seed, Random random) {
+        Set<Feature> features = subset(Feature.class, random, 2);
+        Set<Fault> faults = subset(Fault.class, random, 2 + random.nextInt(6));
+        if (random.nextBoolean()) {
+            features.removeAll(EnumSet.of(Feature.LARGE_MESSAGES, Feature.SMALL_HEAP, Feature.LONG_OUTAGE));
+        }
+        Durability durability = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;
+        if (seed % HEALTHY_ONE_IN == 0) {
+            faults.clear();
+            features.removeAll(
+                    EnumSet.of(Feature.BLOCKING_QUEUE, Feature.SMALL_HEAP, Feature.TINY_TABLES, Feature.LONG_OUTAGE));
+            if (features.contains(Feature.SLOW_MACHINE)) {
+                features.add(Feature.LARGE_MESSAGES);
+                features.remove(Feature.CATCH_UP);
+            }
+        } else {
+            faults.add(oneOf(random, List.of(Fault.PAUSE_BROKER, Fault.PAUSE_CLIENT, Fault.CUT, Fault.KILL_BROKER)));
+            features.removeAll(EnumSet.of(Feature.SLOW_MACHINE, Feature.CATCH_UP));
+        }
+        if (features.contains(Feature.SMALL_HEAP)) {
+            features.remove(Feature.LARGE_MESSAGES);
+        }
+        if (durability == Durability.OS) {
+            // It would undo confirmed acknowledgements.
+            faults.remove(Fault.POWER_LOSS);
+        }
+        if (!features.contains(Feature.PERMISSIONS)) {
+            faults.remove(Fault.REVOKE_PERMISSION);
+        }
+        boolean hasLongOutage = features.contains(Feature.LONG_OUTAGE);
+        return new Scenario(
+                features,
+                faults,
+                durability,
+                hasLongOutage ? 1_000 : oneOf(random, List.of(300, 1_000)),
+                oneOf(random, List.of(500, 5_000)),
+                hasLongOutage ? 0 : oneOf(random, List.of(0, 4_000, 20_000)));
+    }
+
+    private static <E extends Enum<E>> Set<E> subset(Class<E> type, Random random, int oneIn) {
+        Set<E> chosen = EnumSet.allOf(type);
+        chosen.removeIf(each -> random.nextInt(oneIn) != 0);
+        return chosen;
+    }
+
+    static <T> T oneOf(Random random, List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    boolean isHealthy() {
+        return faults.isEmpty();
+    }
+
+    /** How long the broker remembers outcomes. It keeps those of producers for a minimum time. */
+    private long retentionMs() {
+        if (has(Feature.TINY_TABLES)) {
+            return 1;
+        }
+        return has(Feature.LONG_OUTAGE) ? Protocol.MIN_PRODUCER_RETENTION_MS : HOUR_MS;
+    }
+
+    /** The destinations of ordinary producers. */
+    List<Target> targets() {
+        List<Target> targets = new ArrayList<>(List.of(Target.SINK, Target.SOLO));
+        addIf(Feature.TOPIC, targets, Target.NEWS);
+        addIf(Feature.COMPETING_CONSUMERS, targets, Target.COMPETED);
+        addIf(Feature.REFUSING_QUEUE, targets, Target.REFUSING);
+        addIf(Feature.BLOCKING_QUEUE, targets, Target.BLOCKING);
+        addIf(Feature.PERMISSIONS, targets, Target.DENIED, Target.REVOCABLE);
+        return targets;
+    }
+
+    /** The source of each ordinary consumer. */
+    List<Source> consumedSources() {
+        List<Source> sources = new ArrayList<>(List.of(Source.SOLO));
+        addIf(Feature.TOPIC, sources, Source.NEWS_READER);
+        addIf(Feature.COMPETING_CONSUMERS, sources, Source.COMPETED, Source.COMPETED);
+        addIf(Feature.REFUSING_QUEUE, sources, Source.REFUSING);
+        addIf(Feature.BLOCKING_QUEUE, sources, Source.BLOCKING);
+        return sources;
+    }
+
+    /** The given modes, and the enabled kinds of transaction. */
+    List<Mode> modes(Mode... untransacted) {
+        List<Mode> modes = new ArrayList<>(List.of(untransacted));
+        addIf(Feature.TRANSACTIONS, modes, Mode.TRANSACTED, Mode.TRANSACTED);
+        addIf(Feature.XA, modes, Mode.XA, Mode.XA);
+        return modes;
+    }
+
+    @SafeVarargs
+    private <T> void addIf(Feature feature, List<T> list, T... values) {
+        for (T value : values) {
+            if (has(feature)) {
+                list.add(value);
+            }
+        }
+    }
+
+    /** A URI with these options besides the scenario's own. */
+    String uri(String options) {
+        String second = has(Feature.CLUSTER) ? ",127.0.0.1:" + (SimulatedBroker.PORT + 1) : "";
+        return "epona://127.0.0.1:" + SimulatedBroker.PORT + second + "?heartbeatMs=" + heartbeatMs
+                + "&resumeTimeoutMs=" + resumeTimeoutMs
+                + (has(Feature.SHARED_SOCKETS) ? "" : "&connectionsPerSocket=1") + options;
+    }
+
+    /** Draws the options of an ordinary connection from their extremes. */
+    String drawOptions(Random random) {
+        String timeouts = isHealthy()
+                ? "&connectTimeoutMs=600000&requestTimeoutMs=0&sendTimeoutMs=0"
+                : "&connectTimeoutMs=" + oneOf(random, List.of(500, 5_000))
+                        + "&requestTimeoutMs=" + oneOf(random, List.of(0, 1_500, 30_000))
+                        + "&sendTimeoutMs=" + oneOf(random, List.of(500, 3_000));
+        return timeouts + "&prefetchMessages=" + oneOf(random, List.of(0, 1, 5, 1_000, 1_000))
+                + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))
+                + "&transactionReplayBytes=" + oneOf(random, List.of(1_000, 16 * MIB, 16 * MIB))
+                + "&earlyBranchEnds=" + random.nextInt(2)
+                + (has(Feature.COMPRESSION) && random.nextBoolean() ? "&compression=lz4" : "");
+    }
+
+    BrokerCoreSettings drawCoreSettings(Random random) {
+        DeliveryPolicy endless = new DeliveryPolicy(0, 0, 1, 0, 0, "", "");
+        DestinationSettings destinations = DestinationSettings.DEFAULT
+                .with(Source.REFUSING.label(), endless, limit(DestinationLimits.AtLimit.REFUSE))
+                .with(Source.BLOCKING.label(), endless, limit(DestinationLimits.AtLimit.BLOCK))
+                .with("#", endless);
+        Limits limits = new Limits(
+                has(Feature.SMALL_HEAP) ? 64 * MIB : oneOf(random, List.of(60_000, 64 * MIB)),
+                has(Feature.CATCH_UP) ? 256 * KIB : oneOf(random, List.of(64 * KIB, 2 * MIB)),
+                oneOf(random, List.of(1, 30_000, MIB)),
+                1_000);
+        BrokerCoreSettings settings = new BrokerCoreSettings(
+                        limits,
+                        graceMs,
+                        true,
+                        durability,
+                        destinations,
+                        has(Feature.PERMISSIONS) ? users("granted.txt") : Users.none(),
+                        new BrokerCoreSettings.XaSettings(
+                                isHealthy() ? HOUR_MS : oneOf(random, List.of(8_000, 300_000)), retentionMs()))
+                .withHeapBudget(has(Feature.SMALL_HEAP) ? MIB : 1024L * MIB);
+        return has(Feature.TINY_TABLES) ? settings.withRejectionLimit(2) : settings;
+    }
+
+    private static DestinationLimits limit(DestinationLimits.AtLimit policy) {
+        return new DestinationLimits(LIMITED_QUEUE_LENGTH, 0, 0, policy);
+    }
+
+    /** Anonymous clients with the permissions of this file. */
+    static Users users(String permissionsFile) {
+        try {
+            Path file = Path.of(Scenario.class.getResource(permissionsFile).toURI());
+            return Users.of(List.of(), true, PermissionRules.read(file));
+        } catch (IOException | URISyntaxException e) {
+            throw new IllegalStateException("permissions cannot be read: file=" + permissionsFile, e);
+        }
+    }
+
+    JournalConfig.Builder drawJournalConfig(Random random) {
+        return JournalConfig.builder(Path.of("simulated"))
+                .level(durability == Durability.OS ? DurabilityLevel.OS : DurabilityLevel.FSYNC)
+                .segmentLength(has(Feature.CATCH_UP) ? 256 * KIB : 64 * KIB)
+                .writeBufferLength(oneOf(random, List.of(4 * KIB, 64 * KIB)))
+                .hotTailLength(oneOf(random, List.of(0, 256 * KIB)))
+                .readCacheLength(256 * KIB)
+                .saturationLength(oneOf(random, List.of(64 * KIB, 32 * MIB)))
+                .spareSegments(random.nextInt(3));
+    }
+}

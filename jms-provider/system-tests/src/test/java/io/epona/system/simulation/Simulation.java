@@ -1,0 +1,245 @@
+package io.epona.system.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.Durability;
+import io.epona.system.simulation.history.Failure;
+import io.epona.system.simulation.history.Reader;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.NetworkPath;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.XAConnection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/** One run: the applications of a scenario work under its faults, then everything is drained and the history checked. */
+final class Simulation {
+    /** In virtual time; far more than all faults and timeouts of a run take together. */
+    private static final long PHASE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);
+
+    private static final long DRAIN_TIMEOUT_MS = 500;
+    private static final int MAX_REPORTED = 10;
+
+    private final Random random;
+    private final Scenario scenario;
+    private final VirtualScheduler scheduler;
+    private final SimulatedNetwork network;
+    private final SimulatedBroker broker;
+    private final Workload workload;
+    private final XaCoordinator coordinator;
+    private final List<ClientMachine> machines = new ArrayList<>();
+    private final List<Application> applications = new ArrayList<>();
+    private final List<Worker> producers = new ArrayList<>();
+    /** Has a fast link that no fault touches. */
+    private final ClientMachine operator;
+
+    private interface Task {
+        void run(ApplicationConnection connection) throws JMSException, XAException;
+    }
+
+    /** @param occurred collects the features, and the kinds of faults and outcomes */
+    Simulation(long seed, Consumer<String> trace, Set<String> occurred) {
+        random = new Random(new SplittableRandom(seed).nextLong());
+        scenario = Scenario.draw(seed, random);
+        scheduler = new VirtualScheduler(random);
+        network = new SimulatedNetwork(scheduler);
+        workload = new Workload(scenario, scheduler, new Observer(scheduler, scenario, trace, occurred));
+        coordinator = new XaCoordinator(workload);
+        BrokerCoreSettings settings = scenario.drawCoreSettings(random);
+        broker = new SimulatedBroker(
+                scheduler,
+                network,
+                settings,
+                scenario.drawJournalConfig(random),
+                Scenario.oneOf(random, List.of(0, 400_000, 400_000)),
+                scenario.has(Feature.CLUSTER));
+        operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
+        trace.accept(scenario + " " + settings.limits());
+        scenario.features().forEach(feature -> occurred.add(feature.name()));
+    }
+
+    private ClientMachine machine(long latencyNs, long bytesPerS) {
+        int windowLength = Scenario.oneOf(random, List.of(64 * Scenario.KIB, 256 * Scenario.KIB));
+        return new ClientMachine(scheduler, network, new NetworkPath(scheduler, latencyNs, windowLength, bytesPerS));
+    }
+
+    /** @throws AssertionError if a guarantee is violated */
+    void run() {
+        try {
+            broker.start();
+            operate("setup", this::setUp);
+            startApplications();
+            FaultInjector faults = new FaultInjector(workload, network, broker, machines);
+            faults.start();
+            await(producers, () -> producers.stream().allMatch(Worker::isDone));
+            scheduler.run(Math.max(0, faults.stop() - scheduler.nowNs()));
+            awaitLostConnections();
+            operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
+            workload.startDraining();
+            await(List.of(), () -> applications.stream().allMatch(Application::isDone));
+            check();
+        } finally {
+            workload.observer.trace("end events=" + scheduler.eventCount());
+            workload.observer.stopTracing();
+            scheduler.close();
+        }
+    }
+
+    private void setUp(ApplicationConnection connection) throws JMSException {
+        RecordingSession session = new RecordingSession(workload, connection, Mode.AUTO, coordinator);
+        for (Source source : Source.values()) {
+            source.subscribe(session.jms()).close();
+        }
+        if (scenario.has(Feature.CATCH_UP)) {
+            CatchUp.sendBacklog(session);
+        } else if (scenario.has(Feature.SMALL_HEAP)) {
+            int length = Scenario.MIB - (40 + random.nextInt(80)) * Scenario.KIB;
+            session.send(new SendStyle(Target.SINK, length, false, null, false));
+        }
+        session.end();
+    }
+
+    private void startApplications() {
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            boolean isSlow = machines.isEmpty() && scenario.has(Feature.SLOW_MACHINE);
+            machines.add(machine(
+                    Scenario.oneOf(random, List.of(20_000, 300_000, 5_000_000)),
+                    isSlow ? Scenario.SLOW_BYTES_PER_S : NetworkPath.FAST_BYTES_PER_S));
+        }
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            producers.add(new ProducerWorker(workload));
+        }
+        List<Worker> workers = new ArrayList<>(producers);
+        scenario.consumedSources().forEach(source -> workers.add(new ConsumerWorker(workload, source)));
+        Collections.shuffle(workers, random);
+        while (!workers.isEmpty()) {
+            List<Worker> group = workers.subList(0, Math.min(workers.size(), 1 + random.nextInt(3)));
+            start(Scenario.oneOf(random, machines), scenario.drawOptions(random), List.copyOf(group));
+            group.clear();
+        }
+        if (scenario.isHealthy()) {
+            Worker bystander = ProducerWorker.bystander(workload);
+            producers.add(bystander);
+            start(machine(100_000, NetworkPath.FAST_BYTES_PER_S), ProducerWorker.BYSTANDER_OPTIONS, List.of(bystander));
+        }
+        if (scenario.has(Feature.CATCH_UP)) {
+            CatchUp catchUp = new CatchUp(workload);
+            start(
+                    machine(100_000, CatchUp.LINK_BYTES_PER_S),
+                    CatchUp.SUBSCRIBER_OPTIONS,
+                    List.of(catchUp.subscriber()));
+            start(
+                    machine(100_000, NetworkPath.FAST_BYTES_PER_S),
+                    CatchUp.PUBLISHER_OPTIONS,
+                    List.of(catchUp.publisher()));
+        }
+    }
+
+    private void start(ClientMachine machine, String options, List<Worker> workers) {
+        String name = "machine" + machines.indexOf(machine) + ".app" + applications.size();
+        Application application = new Application(name, scenario.uri(options), workers, workload, coordinator);
+        applications.add(application);
+        machine.run(application);
+    }
+
+    private void await(List<Worker> awaited, BooleanSupplier isDone) {
+        if (!scheduler.runUntil(isDone, PHASE_TIMEOUT_NS)) {
+            throw applications.stream()
+                    .filter(application -> !application.isDone())
+                    .max(Comparator.comparing(application ->
+                            application.workers().stream().anyMatch(each -> awaited.contains(each) && !each.isDone())))
+                    .orElseThrow()
+                    .busyThread(awaited)
+                    .stuck("application does not end after the faults have");
+        }
+    }
+
+    /** Runs until both sides must have noticed each dead socket, and the broker has released what its clients held. */
+    private void awaitLostConnections() {
+        if (!scenario.isHealthy()) {
+            scheduler.run(VirtualScheduler.ms(5L * scenario.heartbeatMs() + scenario.graceMs() + 6_000));
+        }
+    }
+
+    private void check() {
+        assertEquals(Set.of(), workload.uncompleted.keySet(), "completion listeners were not called");
+        awaitLostConnections();
+        if (!scenario.isHealthy() && scenario.durability() == Durability.FSYNC && random.nextBoolean()) {
+            broker.stop(SimulatedBroker.Stop.POWER_LOSS);
+            workload.history.onBrokerFailure(Failure.POWER_LOSS);
+            scheduler.run(VirtualScheduler.ms(5));
+            broker.start();
+            awaitLostConnections();
+        }
+        List<String> undelivered = new ArrayList<>();
+        operate("drain", connection -> {
+            XaCoordinator.checkNoneInDoubt(xaResource(connection));
+            drain(connection, undelivered);
+        });
+        broker.stop(SimulatedBroker.Stop.GRACEFUL);
+        scheduler.run(0);
+        List<String> violations = new ArrayList<>(workload.history.violations());
+        violations.addAll(undelivered);
+        if (!violations.isEmpty()) {
+            throw new AssertionError(violations.stream().limit(MAX_REPORTED).collect(Collectors.joining("\n")));
+        }
+    }
+
+    private static XAResource xaResource(ApplicationConnection connection) throws JMSException {
+        return ((XAConnection) connection.jms()).createXASession().getXAResource();
+    }
+
+    /** Consumes what is left. The consumers of the applications should have left nothing. */
+    private void drain(ApplicationConnection connection, List<String> undelivered) throws JMSException {
+        RecordingSession session = new RecordingSession(workload, connection, Mode.CLIENT, coordinator);
+        for (Source source : Source.values()) {
+            Reader reader = session.newReader(source, true);
+            MessageConsumer consumer = source.subscribe(session.jms());
+            for (Message next = consumer.receive(DRAIN_TIMEOUT_MS);
+                    next != null;
+                    next = consumer.receive(DRAIN_TIMEOUT_MS)) {
+                session.onReceived(reader, next);
+                if (scenario.consumedSources().contains(source)) {
+                    undelivered.add("not delivered to a waiting consumer: message=m" + MessageBodies.verifiedId(next)
+                            + " source=" + source.label());
+                }
+            }
+            assertTrue(session.commit(), "drained messages cannot be acknowledged");
+            consumer.close();
+        }
+    }
+
+    /** Runs a task on a new connection of the operator, while the applications go on. */
+    private void operate(String name, Task task) {
+        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(scenario.uri("")).with(operator.runtime());
+        Coroutine thread = Coroutine.start(operator.process(), name, () -> {
+            try (Connection connection = factory.createXAConnection()) {
+                connection.start();
+                task.run(new ApplicationConnection(connection, true));
+            }
+        });
+        if (!scheduler.runUntil(thread::isOver, PHASE_TIMEOUT_NS)) {
+            throw thread.stuck("call does not end without a fault");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.epona.system.simulation;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.AppenderBase;
+import io.epona.journal.SimulatedCrash;
+import io.epona.logging.AsyncLogger;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes Epona's log lines while a simulation runs. Faults make it warn, also of timeouts, but an error is a bug.
+ * Thread-safe.
+ */
+final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
+    private final Level formerLevel = logger.getLevel();
+    private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+    private final Consumer<String> lines;
+
+    SimulationLog(Level level, Consumer<String> lines) {
+        this.lines = lines;
+        start();
+        logger.addAppender(this);
+        logger.setAdditive(false);
+        logger.setLevel(level);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        String cause =
+                event.getThrowableProxy() == null ? "" : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy());
+        String line = event.getLevel() + " " + event.getFormattedMessage() + cause;
+        lines.accept(line);
+        boolean isError = event.getLevel() == Level.ERROR || line.contains("request failed:");
+        if (isError && !cause.contains(SimulatedCrash.class.getName())) {
+            errors.add(line);
+        }
+    }
+
+    /** Returns and forgets the errors that have been logged. */
+    List<String> takeErrors() {
+        AsyncLogger.flush();
+        List<String> taken = List.copyOf(errors);
+        errors.clear();
+        return taken;
+    }
+
+    @Override
+    public void close() {
+        AsyncLogger.flush();
+        logger.setLevel(formerLevel);
+        logger.setAdditive(true);
+        logger.detachAppender(this);
+    }
+}

@@ -1,0 +1,75 @@
+package io.epona.system.simulation;
+
+import io.epona.system.simulation.history.History;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.VirtualScheduler;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Random;
+
+/** The state that all applications of a run share. */
+final class Workload {
+    /** Large messages take most of a run's real time. */
+    private static final int MAX_LARGE_MESSAGES = 2;
+
+    private static final long NOT_DRAINING = Long.MAX_VALUE;
+
+    final Scenario scenario;
+    final VirtualScheduler scheduler;
+    final Random random;
+    final Observer observer;
+    final History history = new History();
+    /** The asynchronous sends whose listener has not been called, and who has sent them. */
+    final Map<Integer, Coroutine> uncompleted = new LinkedHashMap<>();
+
+    private Runnable beforeCall = () -> {};
+    private int largeCount;
+    private long drainingSinceNs = NOT_DRAINING;
+
+    Workload(Scenario scenario, VirtualScheduler scheduler, Observer observer) {
+        this.scenario = scenario;
+        this.scheduler = scheduler;
+        this.random = scheduler.random();
+        this.observer = observer;
+    }
+
+    void setBeforeCall(Runnable task) {
+        beforeCall = task;
+    }
+
+    /** Announces a call that needs the broker, so that faults hit while there is traffic. */
+    void beforeCall() {
+        beforeCall.run();
+    }
+
+    /** Whether an enabled feature is used this time. */
+    boolean uses(Feature feature, int oneIn) {
+        return scenario.has(feature) && random.nextInt(oneIn) == 0;
+    }
+
+    int drawMessageLength() {
+        if (largeCount < MAX_LARGE_MESSAGES && uses(Feature.LARGE_MESSAGES, 10)) {
+            largeCount++;
+            return Scenario.MAX_MESSAGE_LENGTH - random.nextInt(Scenario.MAX_MESSAGE_LENGTH / 4);
+        }
+        return random.nextInt(random.nextInt(20) == 0 ? 40_000 : 300);
+    }
+
+    /** The faults have ended: from now on consumers acknowledge all that they receive. */
+    void startDraining() {
+        drainingSinceNs = scheduler.nowNs();
+    }
+
+    boolean isDraining() {
+        return drainingSinceNs != NOT_DRAINING;
+    }
+
+    /** Whether a consumer that has received nothing since this time has waited long enough for any message. */
+    boolean isDrained(long idleSinceNs) {
+        long transferMs = scenario.has(Feature.SLOW_MACHINE)
+                ? 5_000L * Scenario.MAX_MESSAGE_LENGTH / Scenario.SLOW_BYTES_PER_S
+                : 0;
+        return isDraining()
+                && scheduler.nowNs() - Math.max(idleSinceNs, drainingSinceNs) > VirtualScheduler.ms(3_000 + transferMs);
+    }
+}

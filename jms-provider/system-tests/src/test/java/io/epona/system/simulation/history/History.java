@@ -1,0 +1,63 @@
+package io.epona.system.simulation.history;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records all that applications have done and were told, in the order in which it happened. */
+public final class History {
+    private final List<Work> works = new ArrayList<>();
+    private final List<SentMessage> messages = new ArrayList<>();
+    private final List<Receipt> receipts = new ArrayList<>();
+    private int sessionCount;
+    private long step;
+
+    /** Returns the number of a new session. The messages of one session must stay in order. */
+    public int newSession() {
+        return ++sessionCount;
+    }
+
+    public Reader newReader(String source, int session, boolean isExclusive, boolean mayBeStale) {
+        return new Reader(source, session, ++step, isExclusive, mayBeStale);
+    }
+
+    public Work begin(int session, boolean isAtomic) {
+        Work work = new Work(works.size(), session, isAtomic);
+        works.add(work);
+        return work;
+    }
+
+    /** Returns the id of the new message. */
+    public int send(Work work, List<String> sources, Failure survives) {
+        SentMessage message = new SentMessage(messages.size(), work, sources, survives);
+        messages.add(message);
+        work.sends.add(message);
+        return message.id;
+    }
+
+    public void receive(Work work, Reader reader, int id) {
+        Receipt receipt = new Receipt(messages.get(id), reader, work, ++step);
+        receipts.add(receipt);
+        receipt.message().receipts.add(receipt);
+        work.receipts.add(receipt);
+    }
+
+    /** Call with {@link Outcome#UNKNOWN} before the call that makes the work take effect, and with its result afterwards. */
+    public void setOutcome(Work work, Outcome outcome) {
+        work.outcome = outcome;
+        step++;
+        if (outcome == Outcome.UNKNOWN) {
+            work.requestedStep = Math.min(work.requestedStep, step);
+        } else if (outcome == Outcome.CONFIRMED) {
+            work.confirmedStep = Math.min(work.confirmedStep, step);
+        }
+    }
+
+    public void onBrokerFailure(Failure failure) {
+        messages.forEach(message -> message.isAtRisk |= message.survives.compareTo(failure) < 0);
+    }
+
+    /** Returns the violations of the guarantees. Call once, when all sources have been drained. */
+    public List<String> violations() {
+        return new HistoryChecker(works, messages, receipts).run();
+    }
+}

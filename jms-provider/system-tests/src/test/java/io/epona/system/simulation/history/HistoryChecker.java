@@ -1,0 +1,131 @@
+package io.epona.system.simulation.history;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks a complete history, in which every message that was left in the broker has been received and acknowledged. */
+final class HistoryChecker {
+    private final List<Work> works;
+    private final List<SentMessage> messages;
+    private final List<Receipt> receipts;
+    /** What has really happened to each work, as far as the history shows. */
+    private final Map<Work, Outcome> effects = new HashMap<>();
+
+    private final List<String> violations = new ArrayList<>();
+
+    HistoryChecker(List<Work> works, List<SentMessage> messages, List<Receipt> receipts) {
+        this.works = works;
+        this.messages = messages;
+        this.receipts = receipts;
+    }
+
+    List<String> run() {
+        works.forEach(work -> effects.put(work, effectBySends(work)));
+        works.forEach(this::resolveByReceipts);
+        for (SentMessage message : messages) {
+            checkOrigin(message);
+            message.sources.forEach(source -> checkConsumption(message, source));
+        }
+        checkOrder();
+        return violations;
+    }
+
+    /** Work is atomic, so any one of its messages shows the outcome, and the other checks then demand the rest. */
+    private static Outcome effectBySends(Work work) {
+        if (work.outcome == Outcome.OPEN) {
+            return Outcome.REJECTED;
+        } else if (work.outcome != Outcome.UNKNOWN) {
+            return work.outcome;
+        }
+        List<SentMessage> durable =
+                work.sends.stream().filter(message -> !message.isAtRisk).toList();
+        if (durable.isEmpty()) {
+            return Outcome.UNKNOWN;
+        }
+        return durable.stream().anyMatch(message -> !message.receipts.isEmpty()) ? Outcome.CONFIRMED : Outcome.REJECTED;
+    }
+
+    /** Work has had no effect if other work has consumed one of its messages. */
+    private void resolveByReceipts(Work work) {
+        if (work.isAtomic && effects.get(work) == Outcome.UNKNOWN) {
+            boolean isUndone = work.receipts.stream()
+                    .filter(receipt -> !receipt.message().isAtRisk)
+                    .flatMap(receipt ->
+                            receipt.message().receiptsFrom(receipt.reader().source()).stream())
+                    .anyMatch(other -> effects.get(other.work()) == Outcome.CONFIRMED);
+            if (isUndone) {
+                effects.put(work, Outcome.REJECTED);
+            }
+        }
+    }
+
+    private void checkOrigin(SentMessage message) {
+        for (Receipt receipt : message.receipts) {
+            if (!message.sources.contains(receipt.reader().source())) {
+                report("delivered from another destination", receipt);
+            } else if (receipt.step() < message.work.requestedStep) {
+                report("delivered without a commit", receipt);
+            } else if (message.work.outcome == Outcome.REJECTED && !message.isAtRisk) {
+                report("rejected but stored", receipt);
+            }
+        }
+    }
+
+    private void checkConsumption(SentMessage message, String source) {
+        List<Receipt> all = message.receiptsFrom(source);
+        List<Receipt> consumed = all.stream()
+                .filter(receipt -> effects.get(receipt.work()) == Outcome.CONFIRMED)
+                .toList();
+        if (message.isAtRisk) {
+            // A broker that has lost it may get it again from the sender, but never has it twice at once.
+            if (consumed.stream().map(Receipt::work).distinct().count() < consumed.size()
+                    && consumed.stream().allMatch(receipt -> receipt.work().isAtomic)) {
+                report("consumed twice", consumed.get(1));
+            }
+        } else if (consumed.size() > 1) {
+            report("consumed twice, first by " + consumed.get(0).work(), consumed.get(1));
+        } else if (consumed.size() == 1) {
+            all.stream()
+                    .filter(receipt -> isRedelivery(receipt, consumed.get(0).work()))
+                    .forEach(receipt ->
+                            report("redelivered after " + consumed.get(0).work() + " was confirmed", receipt));
+        } else if (effects.get(message.work) == Outcome.CONFIRMED
+                && all.stream().allMatch(receipt -> effects.get(receipt.work()) == Outcome.REJECTED)) {
+            String problem = message.work.outcome == Outcome.CONFIRMED ? "confirmed but " : "partly committed and ";
+            violations.add(problem + (all.isEmpty() ? "not stored" : "lost after a delivery") + ": message=" + message
+                    + " sentBy=" + message.work + " source=" + source);
+        }
+    }
+
+    /** A consumer that is cut off does not know that its prefetched messages have gone to others. */
+    private static boolean isRedelivery(Receipt receipt, Work acknowledgement) {
+        Reader reader = receipt.reader();
+        return receipt.step() > acknowledgement.confirmedStep
+                && (!reader.mayBeStale()
+                        || reader.session() == acknowledgement.session
+                        || reader.openedStep() > acknowledgement.confirmedStep);
+    }
+
+    /** Competing consumers may requeue what they have prefetched at any time, so only an exclusive one sees the order. */
+    private void checkOrder() {
+        record Lane(Reader reader, int sender) {}
+        Map<Lane, SentMessage> latest = new HashMap<>();
+        for (Receipt receipt : receipts) {
+            SentMessage message = receipt.message();
+            Reader reader = receipt.reader();
+            if (reader.isExclusive() && message.receiptsFrom(reader.source()).indexOf(receipt) == 0) {
+                SentMessage previous = latest.put(new Lane(reader, message.work.session), message);
+                if (previous != null && previous.id > message.id && !previous.isAtRisk && !message.isAtRisk) {
+                    report("out of order, after " + previous, receipt);
+                }
+            }
+        }
+    }
+
+    private void report(String problem, Receipt receipt) {
+        violations.add(problem + ": message=" + receipt.message() + " sentBy=" + receipt.message().work + " source="
+                + receipt.reader().source() + " receivedBy=" + receipt.work());
+    }
+}

@@ -1,0 +1,4 @@
+package io.epona.system.simulation.history;
+
+/** One delivery to an application, which belongs to the work that would acknowledge it. */
+record Receipt(SentMessage message, Reader reader, Work work, long step) {}

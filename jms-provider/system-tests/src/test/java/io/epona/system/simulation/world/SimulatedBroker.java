@@ -1,0 +1,204 @@
+package io.epona.system.simulation.world;
+
+import io.epona.broker.core.BrokerCore;
+import io.epona.broker.replica.SimulatedCluster;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.settings.Budgets;
+import io.epona.broker.transport.BrokerTransport;
+import io.epona.broker.users.Users;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalRecoveryHandler;
+import io.epona.journal.SimulatedCrash;
+import io.epona.journal.SimulatedStore;
+import io.epona.protocol.ErrorCode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The real transport, core and journal on a simulated loop and disk, as one broker or as the leader of a {@link
+ * SimulatedCluster}. The journal's writer, its pipeline and the replication run as events of their own.
+ */
+public final class SimulatedBroker {
+    /** The port of the first node; the second has the next. */
+    public static final int PORT = 7667;
+
+    private static final long START_MS = 1_800_000_000_000L;
+    private static final long MAX_PIPELINE_DELAY_NS = VirtualScheduler.ms(20);
+
+    private final VirtualScheduler scheduler;
+    private final SimulatedNetwork network;
+    private final BrokerCoreSettings settings;
+    private final long diskLatencyNs;
+    private final List<SimulatedStore> nodes = new ArrayList<>();
+    /** Null for a single broker. */
+    private final SimulatedCluster cluster;
+
+    private int node;
+    private SimulatedProcess process;
+    private SimulatedEventLoop loop;
+    private BrokerTransport transport;
+    private BrokerCore core;
+    private Journal journal;
+    private Users users;
+    private boolean isWriterDue;
+    private boolean isPipelineDue;
+    private long diskStalledUntilNs;
+    private int operationsUntilCrash;
+    /** Null unless a crash waits for a disk operation. */
+    private Runnable crash;
+
+    /** How a broker's process ends. */
+    public enum Stop {
+        GRACEFUL,
+        KILL,
+        POWER_LOSS
+    }
+
+    /** @param diskLatencyNs of each write or fsync; on a slow disk the event loop leaves them to the writer */
+    public SimulatedBroker(
+            VirtualScheduler scheduler,
+            SimulatedNetwork network,
+            BrokerCoreSettings settings,
+            JournalConfig.Builder journalConfig,
+            long diskLatencyNs,
+            boolean isCluster) {
+        this.scheduler = scheduler;
+        this.network = network;
+        this.settings = settings;
+        this.users = settings.users();
+        this.diskLatencyNs = diskLatencyNs;
+        JournalConfig config =
+                journalConfig.clock(() -> Instant.ofEpochMilli(nowMs())).build();
+        cluster = isCluster ? new SimulatedCluster(this::nowMs, scheduler::readClock) : null;
+        for (int i = 0; i < (isCluster ? 2 : 1); i++) {
+            nodes.add(new SimulatedStore(config, scheduler::readClock, this::onDiskOperation));
+        }
+    }
+
+    private long nowMs() {
+        return START_MS + TimeUnit.NANOSECONDS.toMillis(scheduler.nowNs());
+    }
+
+    private SimulatedStore store() {
+        return nodes.get(node);
+    }
+
+    public boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    /** Recovers from the disk and listens; in a cluster, usually on the other node. */
+    public void start() {
+        node = cluster == null || scheduler.random().nextInt(4) == 0 ? node : 1 - node;
+        SimulatedProcess started = new SimulatedProcess(scheduler);
+        process = started;
+        isWriterDue = false;
+        isPipelineDue = false;
+        loop = new SimulatedEventLoop(started, this::wakeWriter);
+        transport = new BrokerTransport(loop, Budgets.UNLIMITED, false, cause -> {
+            if (started.isAlive()) {
+                scheduler.fail(new AssertionError("broker has failed: " + cause, cause));
+            }
+        });
+        // A torn tail is copied before it is cleared, so the operator must free disk space.
+        store().setFull(false);
+        try {
+            core = new BrokerCore(settings, this::openJournal, transport, this::nowMs);
+        } catch (JournalOpenException e) {
+            throw new AssertionError("broker does not start: " + e, e);
+        }
+        transport.start(core);
+        changeUsers(users);
+        network.listen(PORT + node, transport.endpoint());
+    }
+
+    private Journal openJournal(JournalRecoveryHandler handler) throws JournalOpenException {
+        journal = cluster == null ? store().open(handler, transport) : cluster.takeOver(store(), handler, transport);
+        return journal;
+    }
+
+    /** A graceful stop also runs the broker's audit. */
+    public void stop(Stop how) {
+        crash = null;
+        if (how == Stop.GRACEFUL) {
+            loop.runTasksAtOnce();
+            transport.stop(ErrorCode.BROKER_CLOSING, "");
+            journal.close();
+        }
+        network.kill(process, how == Stop.POWER_LOSS && scheduler.random().nextBoolean());
+        if (how == Stop.POWER_LOSS) {
+            store().losePower(scheduler.random());
+        }
+        if (cluster != null) {
+            cluster.loseLeader(scheduler.random());
+        }
+    }
+
+    /** Runs a task that kills the broker just before one of its next disk operations; null cancels that. */
+    public void crashAtDiskOperation(int count, Runnable kill) {
+        operationsUntilCrash = count;
+        crash = kill;
+    }
+
+    private void onDiskOperation() {
+        scheduler.pass(diskLatencyNs);
+        if (crash != null && operationsUntilCrash-- == 0) {
+            crash.run();
+        }
+        if (!process.isAlive()) {
+            throw new SimulatedCrash();
+        }
+    }
+
+    private void wakeWriter() {
+        if (!isWriterDue) {
+            isWriterDue = true;
+            long stallNs = Math.max(0, diskStalledUntilNs - scheduler.nowNs());
+            process.after(stallNs + scheduler.wakeUpNs() + scheduler.random().nextLong(4 * diskLatencyNs + 1), () -> {
+                isWriterDue = false;
+                boolean hasWritten = store().pollWriter();
+                if (cluster != null && cluster.commitNext() || hasWritten) {
+                    wakeWriter();
+                }
+                wakePipeline();
+            });
+        }
+    }
+
+    private void wakePipeline() {
+        if (!isPipelineDue) {
+            isPipelineDue = true;
+            process.after(scheduler.random().nextLong(MAX_PIPELINE_DELAY_NS), () -> {
+                isPipelineDue = false;
+                if (store().pollPipeline()) {
+                    wakeWriter();
+                }
+            });
+        }
+    }
+
+    public void pause(long durationNs) {
+        process.pause(durationNs);
+    }
+
+    /** Delays the journal's writer and the replication, while the event loop goes on. */
+    public void stallDisk(long durationNs) {
+        diskStalledUntilNs = scheduler.nowNs() + durationNs;
+    }
+
+    public void setDiskFull(boolean isFull) {
+        store().setFull(isFull);
+    }
+
+    public void changeUsers(Users newUsers) {
+        users = newUsers;
+        if (isRunning() && newUsers.isConfigured()) {
+            BrokerCore running = core;
+            transport.schedule(0, () -> running.changeUsers(newUsers));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.epona.system.simulation.world;
+
+import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.util.concurrent.Future;
+import io.epona.shaded.io.netty.util.concurrent.Promise;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Connects simulated clients to the broker that listens. No real socket is ever opened. */
+public final class SimulatedNetwork {
+    private static final int FIRST_CLIENT_PORT = 10_000;
+    private static final int CLIENT_PORT_COUNT = 50_000;
+
+    private final VirtualScheduler scheduler;
+    private final List<SimulatedSocket> sockets = new ArrayList<>();
+    private Consumer<SimulatedSocket> onConnected = socket -> {};
+    private int listeningPort;
+    /** Null while no broker listens. */
+    private Transports.Endpoint listener;
+
+    public SimulatedNetwork(VirtualScheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    /** @param observer sees each new socket before its first byte */
+    public void onConnected(Consumer<SimulatedSocket> observer) {
+        onConnected = observer;
+    }
+
+    /** The sockets that a client's process still uses. */
+    public List<SimulatedSocket> socketsOf(SimulatedProcess client) {
+        return sockets.stream()
+                .filter(socket -> socket.client() == client && socket.isInUse())
+                .toList();
+    }
+
+    /** Cancels the faults that wait for further bytes. */
+    public void repair() {
+        for (SimulatedSocket socket : sockets) {
+            socket.toBroker().repair();
+            socket.toClient().repair();
+        }
+    }
+
+    void listen(int port, Transports.Endpoint endpoint) {
+        listeningPort = port;
+        listener = endpoint;
+    }
+
+    /** Ends a process, and with it its sockets. */
+    public void kill(SimulatedProcess process, boolean isSilent) {
+        process.kill();
+        sockets.forEach(socket -> socket.onKilled(process, isSilent));
+        if (listener != null && loopOf(listener).process() == process) {
+            listener = null;
+        }
+    }
+
+    private static SimulatedEventLoop loopOf(Transports.Endpoint endpoint) {
+        return (SimulatedEventLoop) endpoint.loop();
+    }
+
+    Future<Void> connect(NetworkPath path, InetSocketAddress address, Transports.Endpoint client) {
+        Promise<Void> outcome = client.loop().newPromise();
+        scheduler.after(2 * path.latencyNs(), () -> {
+            // In a partition nothing responds, and the client's own timeout ends the attempt.
+            if (scheduler.nowNs() < path.partitionedUntilNs()
+                    || client.loop().isShutdown()
+                    || !loopOf(client).process().isAlive()) {
+                return;
+            }
+            if (listener == null || address.getPort() != listeningPort) {
+                outcome.setFailure(new ConnectException("Connection refused"));
+            } else {
+                establish(path, address, client);
+                outcome.setSuccess(null);
+            }
+        });
+        return outcome;
+    }
+
+    /** The broker's kernel accepts, even while its process is paused. */
+    private void establish(NetworkPath path, InetSocketAddress address, Transports.Endpoint client) {
+        SimulatedStream toBroker = new SimulatedStream(scheduler, path);
+        SimulatedStream toClient = new SimulatedStream(scheduler, path);
+        toBroker.onRefused(() -> toClient.reset(path.latencyNs()));
+        toClient.onRefused(() -> toBroker.reset(path.latencyNs()));
+        SimulatedSocket socket =
+                new SimulatedSocket(loopOf(client).process(), loopOf(listener).process(), toBroker, toClient);
+        InetSocketAddress from =
+                new InetSocketAddress(address.getAddress(), FIRST_CLIENT_PORT + sockets.size() % CLIENT_PORT_COUNT);
+        sockets.add(socket);
+        onConnected.accept(socket);
+        register(new SimulatedChannel(loopOf(client), from, address, toClient, toBroker), true, client);
+        register(new SimulatedChannel(loopOf(listener), address, from, toBroker, toClient), false, listener);
+    }
+
+    private static void register(SimulatedChannel channel, boolean isClient, Transports.Endpoint endpoint) {
+        Transports.initialize(channel, isClient, endpoint);
+        endpoint.loop().register(channel);
+    }
+}

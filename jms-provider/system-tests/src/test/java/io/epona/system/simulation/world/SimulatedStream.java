@@ -1,0 +1,178 @@
+package io.epona.system.simulation.world;
+
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+
+/** One direction of a TCP connection: ordered bytes, split anywhere, with latency, bandwidth and a window. */
+public final class SimulatedStream {
+    private static final byte[] FIN = {};
+    private static final int MAX_SEGMENT_LENGTH = 64 * 1024;
+    /** A slow link delivers something at least this often. */
+    private static final int SEGMENTS_PER_S = 100;
+
+    private final VirtualScheduler scheduler;
+    private final NetworkPath path;
+    private final Queue<Segment> inFlight = new ArrayDeque<>();
+    private final Queue<byte[]> received = new ArrayDeque<>();
+    private Runnable onReadable = () -> {};
+    private Runnable onWritable = () -> {};
+    private Runnable onRefused = () -> {};
+    private Runnable onCut;
+    private long bytesUntilCut = Long.MAX_VALUE;
+    private long stalledUntilNs;
+    private int unreadLength;
+    private boolean isTransmitting;
+    private boolean isBroken;
+    private boolean isWriterClosed;
+    private boolean isReaderClosed;
+    private boolean hasEnded;
+    private boolean isReset;
+
+    private record Segment(byte[] bytes, long dueNs) {}
+
+    SimulatedStream(VirtualScheduler scheduler, NetworkPath path) {
+        this.scheduler = scheduler;
+        this.path = path;
+    }
+
+    void onReadable(Runnable listener) {
+        onReadable = listener;
+    }
+
+    void onWritable(Runnable listener) {
+        onWritable = listener;
+    }
+
+    /** @param listener runs when data arrives after the reader has closed its socket */
+    void onRefused(Runnable listener) {
+        onRefused = listener;
+    }
+
+    boolean hasRoom() {
+        return unreadLength < path.windowLength();
+    }
+
+    /** Copies some of the readable bytes, and returns how many. */
+    int write(ByteBuf source) {
+        long segmentLength = Math.min(MAX_SEGMENT_LENGTH, path.bytesPerS() / SEGMENTS_PER_S + 1);
+        int length =
+                (int) Math.min(segmentLength, Math.min(source.readableBytes(), path.windowLength() - unreadLength));
+        byte[] bytes = new byte
+                [scheduler.random().nextInt(8) == 0 ? 1 + scheduler.random().nextInt(length) : length];
+        source.getBytes(source.readerIndex(), bytes);
+        unreadLength += bytes.length;
+        send(bytes);
+        return bytes.length;
+    }
+
+    void closeWriter() {
+        send(FIN);
+        isWriterClosed = true;
+    }
+
+    private void send(byte[] bytes) {
+        if (!isBroken && !isWriterClosed) {
+            inFlight.add(new Segment(bytes, scheduler.nowNs() + path.latencyNs()));
+            transmit();
+        }
+    }
+
+    private void transmit() {
+        if (!isTransmitting && !inFlight.isEmpty()) {
+            isTransmitting = true;
+            Segment next = inFlight.element();
+            long startNs = Math.max(next.dueNs(), blockedUntilNs());
+            long transferNs = TimeUnit.SECONDS.toNanos(next.bytes().length) / path.bytesPerS();
+            scheduler.after(Math.max(0, startNs - scheduler.nowNs()) + transferNs, () -> {
+                isTransmitting = false;
+                if (!inFlight.isEmpty() && scheduler.nowNs() >= blockedUntilNs()) {
+                    arrive(inFlight.remove().bytes());
+                }
+                transmit();
+            });
+        }
+    }
+
+    private long blockedUntilNs() {
+        return Math.max(stalledUntilNs, path.partitionedUntilNs());
+    }
+
+    private void arrive(byte[] bytes) {
+        if (bytes.length == 0) {
+            hasEnded = true;
+        } else if (isReaderClosed) {
+            onRefused.run();
+        } else if (bytes.length >= bytesUntilCut) {
+            received.add(Arrays.copyOf(bytes, (int) bytesUntilCut));
+            breakOff();
+            onCut.run();
+        } else {
+            bytesUntilCut -= bytes.length;
+            received.add(bytes);
+        }
+        onReadable.run();
+    }
+
+    boolean hasData() {
+        return !received.isEmpty();
+    }
+
+    byte[] read() {
+        byte[] bytes = received.remove();
+        if (!hasRoom()) {
+            scheduler.after(path.latencyNs(), () -> onWritable.run());
+        }
+        unreadLength -= bytes.length;
+        return bytes;
+    }
+
+    boolean isAtEnd() {
+        return hasEnded && received.isEmpty();
+    }
+
+    boolean isReset() {
+        return isReset;
+    }
+
+    void closeReader() {
+        isReaderClosed = true;
+    }
+
+    boolean isReaderClosed() {
+        return isReaderClosed;
+    }
+
+    /** Nothing arrives for so long, not even the end of the stream; then all of it does. */
+    public void stall(long durationNs) {
+        stalledUntilNs = Math.max(stalledUntilNs, scheduler.nowNs() + durationNs);
+    }
+
+    /** Loses all that is in flight and all that follows. Neither side notices. */
+    public void breakOff() {
+        isBroken = true;
+        inFlight.clear();
+    }
+
+    /** Breaks off after this many more bytes, at least one, and then runs the task. */
+    public void breakOffAfter(long length, Runnable task) {
+        bytesUntilCut = length;
+        onCut = task;
+    }
+
+    /** Cancels a {@link #breakOffAfter} that has not happened yet. */
+    void repair() {
+        bytesUntilCut = Long.MAX_VALUE;
+    }
+
+    /** The reader gets a TCP reset after a delay, and loses what it has not read by then. */
+    public void reset(long delayNs) {
+        scheduler.after(delayNs, () -> {
+            isReset = true;
+            breakOff();
+            onReadable.run();
+        });
+    }
+}
