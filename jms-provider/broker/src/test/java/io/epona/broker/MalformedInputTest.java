@@ -174,7 +174,8 @@ class MalformedInputTest {
     void shouldServeOthersDuringThousandsOfIdleConnections() throws Exception {
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long free = system.getMaxFileDescriptorCount() - system.getOpenFileDescriptorCount();
-        int count = (int) Math.min(10_000, free - 1500);
+        // Both ends of each socket are in this process.
+        int count = (int) Math.min(10_000, (free - 1500) / 2);
         List<WireClient> silent = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
