@@ -56,6 +56,10 @@ public final class QueueEntryAttributes {
         return (messageLength + RECORD_OVERHEAD) / shares(traits) + QUEUE_OVERHEAD;
     }
 
+    static int withDeliveryCount(int traits, int deliveryCount) {
+        return of(shares(traits), isSpilled(traits), deliveryCount);
+    }
+
     static int countDelivery(int traits) {
         return deliveryCount(traits) == MAX_DELIVERY_COUNT ? traits : traits + ONE_DELIVERY;
     }

@@ -264,30 +264,15 @@ public final class QueueEntryChunk {
         return optional;
     }
 
-    /**
-     * Overwrites an entry during recovery.
-     *
-     * @return whether the entry had been removed
-     */
-    boolean replace(int index, long position, int length, long expirationMs, long dueMs, int newTraits) {
-        boolean wasGone = isGone(index);
-        retainedBytes -= wasGone ? 0 : share(index);
-        if (wasGone) {
-            // A seek has restored the message, so it starts afresh.
-            setExpiration(index, expirationMs);
-        }
-        int deliveryCount = Math.max(wasGone ? 0 : deliveryCount(index), QueueEntryAttributes.deliveryCount(newTraits));
-        int replaced = QueueEntryAttributes.of(
-                QueueEntryAttributes.shares(newTraits), QueueEntryAttributes.isSpilled(newTraits), deliveryCount);
-        setReady(index, position, length, replaced);
-        retainedBytes += share(index);
-        if (dueMs != 0) {
-            delay(index, dueMs);
-        }
-        if (wasGone) {
+    /** Overwrites an entry, even a removed one, and makes it ready. For {@link QueueRecovery}. */
+    void overwrite(int index, long position, int length, int newTraits) {
+        if (isGone(index)) {
             liveCount++;
+        } else {
+            retainedBytes -= share(index);
         }
-        return wasGone;
+        setReady(index, position, length, newTraits);
+        retainedBytes += share(index);
     }
 
     /** Moves the upper half of the entries to a new chunk. The slots must have been reset. */
@@ -381,17 +366,6 @@ public final class QueueEntryChunk {
                 optional.expirationsMs = new long[capacity()];
             }
             optional.expirationsMs[index] = expirationMs;
-        }
-    }
-
-    /** Restores a requeued message's delivery count and, unless 0, its redelivery time. */
-    void restoreRequeued(int index, int count, long dueMs) {
-        int former = traitsWithState(index);
-        int returned = QueueEntryAttributes.of(
-                QueueEntryAttributes.shares(former), QueueEntryAttributes.isSpilled(former), count);
-        setTraits(index, QueueEntryAttributes.withState(returned, QueueEntryState.READY));
-        if (dueMs != 0) {
-            delay(index, dueMs);
         }
     }
 

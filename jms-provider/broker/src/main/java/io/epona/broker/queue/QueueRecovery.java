@@ -50,7 +50,7 @@ public final class QueueRecovery {
         QueueEntryChunk chunk = lane.chunks().get(at);
         int index = chunk.indexOf(number);
         if (index >= 0) {
-            return chunk.replace(index, position, length, expirationMs, dueMs, traits);
+            return replace(chunk, index, position, length, expirationMs, dueMs, traits);
         }
         chunk = makeRoom(lane, at, number);
         index = chunk.indexAfter(number);
@@ -59,6 +59,23 @@ public final class QueueRecovery {
             chunk.delay(index, dueMs);
         }
         return true;
+    }
+
+    /** @return whether the entry had been removed */
+    private static boolean replace(
+            QueueEntryChunk chunk, int index, long position, int length, long expirationMs, long dueMs, int traits) {
+        boolean wasGone = chunk.isGone(index);
+        if (wasGone) {
+            // A seek has restored the message, so it starts afresh.
+            chunk.setExpiration(index, expirationMs);
+        }
+        int deliveryCount =
+                Math.max(wasGone ? 0 : chunk.deliveryCount(index), QueueEntryAttributes.deliveryCount(traits));
+        chunk.overwrite(index, position, length, QueueEntryAttributes.withDeliveryCount(traits, deliveryCount));
+        if (dueMs != 0) {
+            chunk.delay(index, dueMs);
+        }
+        return wasGone;
     }
 
     /** Frees a slot in the chunk at an index, or splits it. Returns the chunk into which the number belongs. */
@@ -84,7 +101,13 @@ public final class QueueRecovery {
     public void restoreRequeued(long messageNumber, int deliveryCount, long dueMs) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
-            lane.foundChunk().restoreRequeued(lane.foundIndex(), deliveryCount, dueMs);
+            QueueEntryChunk chunk = lane.foundChunk();
+            int index = lane.foundIndex();
+            int traits = QueueEntryAttributes.withDeliveryCount(chunk.traits(index), deliveryCount);
+            chunk.overwrite(index, chunk.position(index), chunk.length(index), traits);
+            if (dueMs != 0) {
+                chunk.delay(index, dueMs);
+            }
         }
     }
 
