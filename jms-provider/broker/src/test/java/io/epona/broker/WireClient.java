@@ -243,7 +243,7 @@ public final class WireClient implements AutoCloseable {
         return write(frame.encodedLength());
     }
 
-    WireClient resumeComplete() throws IOException {
+    public WireClient resumeComplete() throws IOException {
         ResumeCompleteEncoder frame = new ResumeCompleteEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header);
         return write(frame.encodedLength());

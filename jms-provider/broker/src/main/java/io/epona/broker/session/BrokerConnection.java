@@ -42,6 +42,7 @@ public final class BrokerConnection {
     private final int number;
     private final long sinceMs;
     private int protocolVersion;
+    private boolean isResuming;
     private ClientAddressLabel endpoint = ClientAddressLabel.NONE;
 
     /** @param number higher than that of every earlier connection */
@@ -81,10 +82,18 @@ public final class BrokerConnection {
 
     /**
      * Charges an object that lives as long as this connection to the heap budget, and rejects it if it exceeds the
-     * reserve.
+     * reserve. During a resume the application already uses the object, and further frames for it are on their way, so the
+     * whole resume is rejected instead, and the client retries it.
      */
     void admit(long bytes) throws RequestRejectedException {
-        totals.admit(user(), peer(), bytes);
+        try {
+            totals.admit(user(), peer(), bytes);
+        } catch (RequestRejectedException e) {
+            if (isResuming) {
+                throw new ProtocolViolationException(ErrorCode.TOO_MANY_CONNECTIONS, e.getMessage());
+            }
+            throw e;
+        }
     }
 
     /** Returns null for an anonymous client. */
@@ -197,7 +206,8 @@ public final class BrokerConnection {
         return socket.generation();
     }
 
-    void attach(ClientSocket newPeer, String newName) {
+    void attach(ClientSocket newPeer, String newName, boolean isResume) {
+        isResuming = isResume;
         socket.attach(newPeer);
         endpoint = ClientAddressLabel.of(newPeer, newName);
     }
@@ -267,6 +277,7 @@ public final class BrokerConnection {
      * reservations from before a broker restart.
      */
     public void finishResume() {
+        isResuming = false;
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             if (session.generation() != generation()) {

@@ -112,11 +112,11 @@ public final class ConnectionRegistry implements JournaledState {
             if (!clientId.isEmpty()) {
                 byClientId.put(clientId, connection);
             }
-            connection.attach(peer, name);
+            connection.attach(peer, name, isResuming);
             return new AdmittedConnection(connection, false);
         }
         dropPreviousSocket(known);
-        known.attach(peer, name);
+        known.attach(peer, name, isResuming);
         return new AdmittedConnection(known, true);
     }
 

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 class ClientBrokerSimulationTest {
     private static final Logger LOGGER = LoggerFactory.getLogger("simulation");
     private static final int SEED_COUNT = 120;
+    private static final int SOAK_MINUTES = 60;
 
     /** What the applications must have been told in some run of the fixed seeds. */
     private static final List<String> OUTCOMES = List.of(
@@ -79,7 +80,7 @@ class ClientBrokerSimulationTest {
     @Timeout(value = 2, unit = TimeUnit.DAYS)
     void shouldKeepItsGuaranteesUnderEveryFault() throws IOException {
         Long single = Long.getLong("epona.seed");
-        long minutes = Long.getLong("epona.minutes", 0);
+        long minutes = Long.getLong("epona.minutes", Boolean.getBoolean("epona.soak") ? SOAK_MINUTES : 0);
         if (single != null) {
             replay(single);
         } else if (minutes > 0) {
