@@ -8,6 +8,7 @@ import io.epona.broker.settings.Budgets;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
+import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.io.IOException;
@@ -64,6 +65,10 @@ class ResumeWithoutHeapTest {
     private WireClient.Frame openSessionsUntilOneFails() throws IOException {
         for (int session = 1; ; session++) {
             WireClient.Frame frame = client.openSession(session, session).read();
+            while (frame.template() == SendRejectedDecoder.TEMPLATE_ID) {
+                // The warning that the next send may be rejected.
+                frame = client.read();
+            }
             if (frame.template() != SessionOpenedDecoder.TEMPLATE_ID) {
                 return frame;
             }
