@@ -36,6 +36,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     private FrameListener listener;
     private boolean isReading = true;
     private volatile long lastReadNs = System.nanoTime();
+    private boolean isClosedByPeer;
     private boolean isClosed;
 
     private InJvmFrameLink(String name, List<String> peerNames, EventLoop loop) {
@@ -84,11 +85,10 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
         lastReadNs = System.nanoTime();
         if (isClosed) {
             frames.release();
-        } else if (isReading) {
-            deliver(frames);
-            listener.onFramesEnd();
         } else {
+            // Always behind the held frames: a send that overtook them would make them look like duplicates.
             held.add(frames);
+            deliverHeld();
         }
     }
 
@@ -145,7 +145,12 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     private void deliverHeld() {
         while (isReading && !held.isEmpty()) {
-            receive(held.poll());
+            lastReadNs = System.nanoTime();
+            deliver(held.poll());
+            listener.onFramesEnd();
+        }
+        if (isClosedByPeer && held.isEmpty()) {
+            end();
         }
     }
 
@@ -157,11 +162,17 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     @Override
     public void close() {
         for (InJvmFrameLink side : List.of(peer, this)) {
-            if (!Transports.execute(side.loop, side::end)) {
+            if (!Transports.execute(side.loop, side == this ? this::end : side::onClosedByPeer)) {
                 // That side's event loop has ended, and with it everything on it.
                 side.unreadBytes.set(0);
             }
         }
+    }
+
+    /** As on a socket, the frames that the peer wrote before it closed are read first. */
+    private void onClosedByPeer() {
+        isClosedByPeer = true;
+        deliverHeld();
     }
 
     private void end() {

@@ -154,6 +154,52 @@ class TransportsTest {
     }
 
     @Test
+    void shouldKeepFramesInOrderWhenALinkWithinTheJvmIsReadAgain() throws Exception {
+        LinkRecorder server = new LinkRecorder(serverLoop);
+        LinkRecorder client = connectPausedInVm(server);
+        FrameLink paused = server.link();
+        client.write(frame(8, 1));
+
+        serverLoop
+                .submit(() -> {
+                    // Arrives after the link is read again, but before the task that passes on the held frame.
+                    client.write(frame(8, 2));
+                    paused.setReading(true);
+                    return null;
+                })
+                .sync();
+
+        assertArrayEquals(frame(8, 1), server.frame());
+        assertArrayEquals(frame(8, 2), server.frame());
+    }
+
+    @Test
+    void shouldReadWhatAPeerWithinTheJvmWroteBeforeItClosed() throws Exception {
+        LinkRecorder server = new LinkRecorder(serverLoop);
+        LinkRecorder client = connectPausedInVm(server);
+        FrameLink paused = server.link();
+        client.write(frame(8, 1));
+        client.link().close();
+
+        serverLoop.submit(() -> paused.setReading(true)).sync();
+
+        assertArrayEquals(frame(8, 1), server.frame());
+        server.awaitClosed();
+    }
+
+    private LinkRecorder connectPausedInVm(LinkRecorder server) throws InterruptedException {
+        LinkRecorder client = new LinkRecorder(clientLoop);
+        Transports.Endpoint endpoint = new Transports.Endpoint(serverLoop.next(), server::on);
+        assertTrue(Transports.listenInVm("paused", endpoint));
+        Transports.connectInVm("paused", new Transports.Endpoint(clientLoop.next(), client::on))
+                .sync();
+        Transports.unlistenInVm("paused", endpoint);
+        FrameLink link = server.link();
+        serverLoop.submit(() -> link.setReading(false)).sync();
+        return client;
+    }
+
+    @Test
     void shouldReassembleArbitrarilyFragmentedFrames() throws Exception {
         LinkRecorder server = new LinkRecorder(serverLoop);
         Channel channel = listen(server);
