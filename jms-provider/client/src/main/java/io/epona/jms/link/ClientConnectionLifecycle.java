@@ -230,7 +230,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
 
     @Override
     public void onTransferProgress(int number) {
-        transferDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+        extendTransferDeadline();
         ClientSession session = routes.session(number);
         if (session != null) {
             session.events().onTransferProgress();
@@ -421,11 +421,19 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         if (reader == null) {
             closed.complete(null);
         } else {
+            if (reader.link().isInterleaving()) {
+                // The large frame may still wait for its first acknowledgement.
+                extendTransferDeadline();
+            }
             // A broker that does not read must not block the close.
             Future<?> timer = loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             closed.thenRun(() -> timer.cancel(false));
             endReader();
         }
+    }
+
+    private void extendTransferDeadline() {
+        transferDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
     }
 
     private void onCloseTimeout() {

@@ -152,6 +152,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
                 dispatchFrames(part);
                 if (isOver() || !part.isReadable()) {
                     partial.clear();
+                    liveness.onTransferEnded();
                 }
             }
             dispatchFrames(in);
@@ -179,7 +180,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
             int allowed = incoming == null ? Protocol.MAX_FRAME_LENGTH : incoming.maxFrameLength();
             boolean isMark = length == SocketWriter.MARK_LENGTH && isShareable;
             if (!isMark && (length < Protocol.HEADER_LENGTH || length > allowed)) {
-                reject(length, allowed);
+                FrameLengthError error = FrameLengthError.of(length, allowed);
+                reject(error.code(), error.reason());
             } else if (in.readableBytes() - Protocol.LENGTH_PREFIX < length) {
                 return;
             } else {
@@ -275,17 +277,6 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void reject(int length, int allowed) {
-        boolean isHandshake = allowed <= Protocol.MAX_HANDSHAKE_FRAME_LENGTH;
-        if (isHandshake && TlsRecordRecognizer.isClientHello(length)) {
-            reject(ErrorCode.NOT_EPONA, "this port speaks no TLS: connect with epona://");
-        } else {
-            ErrorCode code = length > allowed && !isHandshake ? ErrorCode.FRAME_TOO_LONG : ErrorCode.MALFORMED_FRAME;
-            String range = Protocol.HEADER_LENGTH + ".." + allowed;
-            reject(code, "frame length out of range: length=" + length + " allowed=" + range);
-        }
-    }
-
     /** Closes the whole socket after a framing error: the start of the next frame is unknown for all links. */
     void reject(ErrorCode code, String reason) {
         if (incoming != null) {
@@ -352,11 +343,16 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        onDrained();
+        onWritabilityChanged();
     }
 
     @Override
     public void onDrained() {
+        liveness.onTransferEnded();
+        onWritabilityChanged();
+    }
+
+    private void onWritabilityChanged() {
         liveness.onWritabilityChanged();
         List.copyOf(links.values()).forEach(MultiplexedTcpLink::onWritabilityChanged);
     }

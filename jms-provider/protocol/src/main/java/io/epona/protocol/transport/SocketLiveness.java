@@ -86,6 +86,11 @@ final class SocketLiveness {
         return lastReadNs;
     }
 
+    /** Otherwise frames that each cross at once would add up to a slow transfer, and keep restarting the timeouts. */
+    void onTransferEnded() {
+        sinceProgressReport.stop();
+    }
+
     /**
      * Called whenever a part of an unfragmented large frame has been transferred.
      *

@@ -32,6 +32,7 @@ final class EmbeddedSocket extends EmbeddedChannel {
 
         String error;
         boolean isClosed;
+        int progressCount;
 
         End(FrameLink link) {
             this.link = link;
@@ -76,6 +77,11 @@ final class EmbeddedSocket extends EmbeddedChannel {
         @Override
         public void onWritabilityChanged() {
             // The tests write regardless.
+        }
+
+        @Override
+        public void onTransferProgress(int session) {
+            progressCount++;
         }
 
         @Override

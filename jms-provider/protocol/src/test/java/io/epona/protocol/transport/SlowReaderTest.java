@@ -8,6 +8,7 @@ import io.epona.protocol.transport.EmbeddedSocket.End;
 import io.epona.protocol.wire.DeliveryEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.ResponseEncoder;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,26 @@ class SlowReaderTest {
 
         server.advanceMs(1);
         assertFalse(sendHeartbeat());
+    }
+
+    @Test
+    void shouldNotTakeLargeFramesThatCrossAtOnceForASlowTransfer() throws Exception {
+        client = new EmbeddedSocket(true, false);
+        server = new EmbeddedSocket(false, false);
+
+        for (int i = 0; i < 3; i++) {
+            client.first().write(ResponseEncoder.TEMPLATE_ID, LARGE, i);
+            client.settleWith(server);
+            client.advanceMs(1_000);
+            server.first().write(DeliveryEncoder.TEMPLATE_ID, LARGE, 10);
+            ByteBuf bytes = server.take();
+            client.writeInbound(bytes.readRetainedSlice(LARGE / 2));
+            client.writeInbound(bytes);
+            client.advanceMs(1_000);
+        }
+
+        assertEquals(3, client.first().frames.size());
+        assertEquals(0, client.first().progressCount);
     }
 
     @Test

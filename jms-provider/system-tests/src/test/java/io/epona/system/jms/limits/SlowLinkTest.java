@@ -16,6 +16,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -155,6 +156,24 @@ class SlowLinkTest extends JmsTest {
         }
 
         expect(consumer(near(), "large"), 3 * MIB / 2);
+    }
+
+    @Test
+    void shouldFinishANonPersistentSendWhoseFirstFragmentIsLate() throws Exception {
+        openLink(Protocol.VERSION, SlowLink.UNLIMITED);
+        JMSContext context = far("connectTimeoutMs=60000");
+        JMSProducer producer = context.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+        producer.send(context.createQueue("small"), "opens the session");
+        link.setBytesPerSecond(100);
+        long carriedBytes = link.carriedBytes();
+        producer.send(context.createQueue("large"), body(MIB));
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+        awaitCarried(carriedBytes + 300);
+        link.setBytesPerSecond(SlowLink.UNLIMITED);
+        closed.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+
+        expect(consumer(near(), "large"), MIB);
     }
 
     @ParameterizedTest
