@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
 import io.epona.protocol.wire.SendDecoder;
@@ -226,6 +227,21 @@ class ResumeTest {
                 "EPONA-1013",
                 assertThrows(JMSException.class, () -> producer.send(session.createMessage()))
                         .getErrorCode());
+    }
+
+    /** Such a broker would take it for a graceful close, forget the producer, and store the resent messages again. */
+    @Test
+    void shouldSendNoDisconnectToASilentBrokerOfAnOlderVersion() throws JMSException {
+        connection.close();
+        broker.heartbeatMs = 20;
+        broker.protocolVersion = Protocol.RESUMABLE_DISCONNECT_VERSION - 1;
+        connection = new EponaConnectionFactory(broker.uri("clientId=c")).createConnection();
+        connection.createSession();
+
+        broker.awaitCount("Hello resumed=1", 2);
+
+        assertEquals(List.of(), broker.starting("Disconnect code=1009"));
+        broker.ignore(HelloDecoder.TEMPLATE_ID);
     }
 
     @Test

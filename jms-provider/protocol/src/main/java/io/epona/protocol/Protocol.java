@@ -48,6 +48,9 @@ public final class Protocol {
     /** A longer frame is large. */
     public static final int LARGE_FRAME_LENGTH = 256 * 1024;
 
+    /** The first version in which the broker keeps a connection whose client disconnects because of a timeout. */
+    public static final int RESUMABLE_DISCONNECT_VERSION = 16;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

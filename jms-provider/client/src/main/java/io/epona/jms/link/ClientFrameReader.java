@@ -2,6 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameLink;
@@ -51,6 +52,9 @@ final class ClientFrameReader implements FrameListener {
     private boolean hasReceivedEponaFrame;
 
     private boolean isWelcomed;
+    /** The negotiated protocol version; 0 before the welcome. */
+    private int brokerVersion;
+
     private boolean isEnded;
     /** Whether a message was damaged. Later frames are dropped, since they would overtake its resend. */
     private boolean isDamaged;
@@ -90,10 +94,14 @@ final class ClientFrameReader implements FrameListener {
         link.close();
     }
 
-    /** Sends the reason to the broker and closes the link. */
+    /** Closes the link, and sends the reason to a broker that will not take it for a graceful close. */
     void end(ClientErrorCodeAndText failure) {
         reason = failure;
-        writeNow(ConnectionFrameEncoder.disconnect(failure.code(), failure.text()));
+        if (brokerVersion >= Protocol.RESUMABLE_DISCONNECT_VERSION
+                || failure.code() == ErrorCode.DAMAGED_IN_TRANSIT
+                || ConnectionEnding.of(failure.code()) != ConnectionEnding.RESUMABLE) {
+            writeNow(ConnectionFrameEncoder.disconnect(failure.code(), failure.text()));
+        }
         close();
     }
 
@@ -124,7 +132,9 @@ final class ClientFrameReader implements FrameListener {
         switch (header.templateId()) {
             case WelcomeDecoder.TEMPLATE_ID -> {
                 isWelcomed = true;
-                owner.onWelcome(this, new WelcomeDecoder().wrapAndApplyHeader(buffer, offset, header));
+                WelcomeDecoder welcome = new WelcomeDecoder().wrapAndApplyHeader(buffer, offset, header);
+                brokerVersion = welcome.protocolVersion();
+                owner.onWelcome(this, welcome);
             }
             case DisconnectDecoder.TEMPLATE_ID ->
                 onDisconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
