@@ -148,11 +148,10 @@ public final class DuplicateSendDetector implements JournaledState {
         if (progress == null || progress.firstUnrecorded == NOWHERE) {
             return;
         }
-        for (Map.Entry<Long, ErrorCode> refusal :
-                progress.rejections.from(progress.firstUnrecorded).entrySet()) {
-            effects.sequenceRejected(producerId, refusal.getKey(), refusal.getValue());
-            progress.rejectedPosition = Math.min(progress.rejectedPosition, effects.lastPosition());
-        }
+        // A part of a full table would not look full after a crash, and the evicted rejections would count as
+        // successes.
+        long first = effects.sequencesRejected(producerId, progress.rejections.from(progress.firstUnrecorded));
+        progress.rejectedPosition = Math.min(progress.rejectedPosition, first);
         progress.firstUnrecorded = NOWHERE;
     }
 

@@ -185,6 +185,16 @@ public final class JournalEffectWriter {
         commitAsOwnGroup();
     }
 
+    /** Records rejections as one group, so that recovery finds all of them or none. Returns its position. */
+    long sequencesRejected(long producerId, Map<Long, ErrorCode> rejections) {
+        int left = rejections.size();
+        for (Map.Entry<Long, ErrorCode> rejection : rejections.entrySet()) {
+            producers.sequenceRejected(producerId, rejection.getKey(), rejection.getValue());
+            commit(--left == 0);
+        }
+        return groupPosition;
+    }
+
     /** Records that a producer's deduplication state is no longer needed. */
     public void producerForgotten(long producerId) {
         producers.forgotten(producerId);
