@@ -60,18 +60,10 @@ public final class MessageDeadlineTimer {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else {
                 expiry.begin(nowMs);
-                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, (due, index) -> onLeaving(due, index, nowMs));
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, expiry, redelivery::deadLetterDeferred);
                 expiry.end(queue);
             }
             chunk = left > 1 && !deadLetters.isSaturated() ? deadlines.pollDue(nowMs) : null;
-        }
-    }
-
-    private void onLeaving(QueueEntryChunk chunk, int index, long nowMs) {
-        if (chunk.isExpired(index, nowMs)) {
-            expiry.onEntry(chunk, index);
-        } else {
-            redelivery.deadLetterDeferred(chunk, index);
         }
     }
 

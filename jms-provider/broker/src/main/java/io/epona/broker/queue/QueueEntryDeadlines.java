@@ -47,9 +47,15 @@ public final class QueueEntryDeadlines {
      * Processes a chunk from {@link QueueChunkDeadlineHeap#pollDue}: makes due messages ready, and schedules the chunk's next
      * deadline.
      *
-     * @param onLeaving receives the expired messages, and must remove or delay them; and those that awaited dead-lettering
+     * @param onExpired receives the expired messages, and must remove or delay them
+     * @param onDeadLetter receives the messages that awaited dead-lettering, even if they have expired meanwhile
      */
-    public static void onDeadline(MessageQueue queue, QueueEntryChunk chunk, long nowMs, QueueEntryVisitor onLeaving) {
+    public static void onDeadline(
+            MessageQueue queue,
+            QueueEntryChunk chunk,
+            long nowMs,
+            QueueEntryVisitor onExpired,
+            QueueEntryVisitor onDeadLetter) {
         for (int i = 0; i < chunk.size(); i++) {
             if (deadlineMs(chunk, i) > nowMs) {
                 continue;
@@ -60,8 +66,10 @@ public final class QueueEntryDeadlines {
                 queue.delayedCount--;
                 queue.makeReady(chunk, i);
             }
-            if (isDeadLetter || chunk.isExpired(i, nowMs)) {
-                onLeaving.onEntry(chunk, i);
+            if (isDeadLetter) {
+                onDeadLetter.onEntry(chunk, i);
+            } else if (chunk.isExpired(i, nowMs)) {
+                onExpired.onEntry(chunk, i);
             }
         }
         queue.deadlines.remove(chunk);

@@ -159,7 +159,7 @@ class GroupModelTest {
                         places.computeIfPresent(chunk.number(i), (n, place) -> place.now(QueueEntryState.READY, null));
                     }
                 }
-                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires);
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires, nothingExpires);
             }
             QueueDispatchTurn turn = new QueueDispatchTurn();
             int left = 10_000;

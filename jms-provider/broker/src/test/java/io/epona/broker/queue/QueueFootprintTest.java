@@ -219,7 +219,7 @@ class QueueFootprintTest {
 
     private void releaseDue() {
         for (QueueEntryChunk chunk = deadlines.pollDue(DUE_MS); chunk != null; chunk = deadlines.pollDue(DUE_MS)) {
-            QueueEntryDeadlines.onDeadline(queue, chunk, DUE_MS, queue::remove);
+            QueueEntryDeadlines.onDeadline(queue, chunk, DUE_MS, queue::remove, queue::remove);
         }
     }
 

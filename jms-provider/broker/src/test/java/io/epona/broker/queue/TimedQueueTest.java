@@ -50,7 +50,7 @@ class TimedQueueTest {
 
     private void advanceTo(long nowMs) {
         for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            QueueEntryDeadlines.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire);
+            QueueEntryDeadlines.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire, this::expire);
         }
     }
 
@@ -197,7 +197,11 @@ class TimedQueueTest {
         add(1, PRIORITY, 100, 0);
         QueueEntryChunk chunk = deadlines.pollDue(100);
         QueueEntryDeadlines.onDeadline(
-                queue, chunk, 100, (entry, index) -> QueueEntryDeadlines.keepExpired(queue, entry, index, 300));
+                queue,
+                chunk,
+                100,
+                (entry, index) -> QueueEntryDeadlines.keepExpired(queue, entry, index, 300),
+                queue::remove);
 
         assertEquals(300, deadlines.nextMs());
         assertEquals(List.of(), deliver(10, 200));

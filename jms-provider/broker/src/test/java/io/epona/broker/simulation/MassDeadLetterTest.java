@@ -49,6 +49,20 @@ class MassDeadLetterTest {
     }
 
     @Test
+    void shouldDeadLetterMessagesThatExpireWhileTheyWaitForTheirTurn() {
+        fill(Map.of("maxDeliveries", "1", "deadLetterQueue", DEAD.name()));
+        List<ModelTestObservedDelivery> received = receiveAll();
+        long before = simulation.broker.journal().appendPosition();
+        clients.rollBack(SESSION, received);
+        simulation.broker.await(() -> simulation.broker.journal().appendPosition() > before, "first dead letters");
+        assertTrue(simulation.broker.journal().appendPosition() - before < COUNT * LENGTH / 2, "too late to expire");
+
+        simulation.broker.setClock(expirationMs);
+
+        assertAllAreMovedInSteps(0);
+    }
+
+    @Test
     void shouldFinishDeadLetteringAfterARestart() {
         fill(Map.of("maxDeliveries", "1", "deadLetterQueue", DEAD.name()));
         List<ModelTestObservedDelivery> received = receiveAll();
