@@ -61,7 +61,8 @@ final class JmsSessionState {
         this.mode = mode;
         ListenerThreadPool threads = connection.listenerThreads();
         this.dispatcher = new MessageListenerDispatcher(monitor, threads);
-        this.completions = new CompletionListenerDispatcher(monitor, threads);
+        this.completions = new CompletionListenerDispatcher(
+                monitor, threads, protocolSession.sender().completionBacklogLimit());
         monitor.onArrival(() -> {
             dispatcher.scheduleIfReady();
             completions.scheduleIfReady();

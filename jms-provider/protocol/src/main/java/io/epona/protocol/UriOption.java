@@ -55,7 +55,14 @@ public enum UriOption {
             16 * 1024 * 1024,
             0,
             Integer.MAX_VALUE,
-            "size of the replay buffer for a transaction; a larger transaction is rolled back on disconnect");
+            "size of the replay buffer for a transaction; a larger transaction is rolled back on disconnect"),
+    /** How much a session holds of the messages that await their completion listeners. */
+    COMPLETION_BACKLOG_BYTES(
+            "completionBacklogBytes",
+            16 * 1024 * 1024,
+            0,
+            Integer.MAX_VALUE,
+            "size of a session's messages that await their completion listeners, beyond which asynchronous sends block; 0: no limit");
 
     private final String key;
     private final int defaultValue;

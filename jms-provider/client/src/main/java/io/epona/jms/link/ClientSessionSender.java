@@ -49,6 +49,11 @@ public final class ClientSessionSender {
         this.timeoutMs = context.uri().option(UriOption.SEND_TIMEOUT_MS);
     }
 
+    /** See {@link UriOption#COMPLETION_BACKLOG_BYTES}. */
+    public int completionBacklogLimit() {
+        return context.uri().option(UriOption.COMPLETION_BACKLOG_BYTES);
+    }
+
     /** How long a send may block under backpressure; 0 for no limit. */
     public int timeoutMs() {
         return timeoutMs;

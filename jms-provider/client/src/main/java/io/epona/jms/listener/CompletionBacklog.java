@@ -10,12 +10,10 @@ import java.util.function.Supplier;
  * returned. The broker's credit does not bound it, because credit returns however slow the listeners are.
  */
 final class CompletionBacklog {
-    /** Several times the broker's default credit, so that only the listeners' lag reaches it. */
-    private static final long LIMIT = 16 * 1024 * 1024;
-
     /** The objects around a message's encoded bytes. */
     private static final int SEND_OVERHEAD = 256;
 
+    private final long limit;
     private final ClientSessionLock monitor;
     private final ListenerThreadPool threads;
     private final Supplier<Thread> listenerThread;
@@ -29,8 +27,13 @@ final class CompletionBacklog {
     /** Written with the lock. Senders read it without, and so do not take the lock while there is room. */
     private volatile boolean isFull;
 
-    /** @param listenerThread supplies the thread of the running listener, with the lock held; null if there is none */
-    CompletionBacklog(ClientSessionLock monitor, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
+    /**
+     * @param limit 0 for none
+     * @param listenerThread supplies the thread of the running listener, with the lock held; null if there is none
+     */
+    CompletionBacklog(
+            int limit, ClientSessionLock monitor, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
+        this.limit = limit == 0 ? Long.MAX_VALUE : limit;
         this.monitor = monitor;
         this.threads = threads;
         this.listenerThread = listenerThread;
@@ -40,7 +43,7 @@ final class CompletionBacklog {
     void add(AsyncSend send) {
         assert monitor.isHeld();
         addedBytes += SEND_OVERHEAD + send.length();
-        if (addedBytes - reportedBytes >= LIMIT) {
+        if (addedBytes - reportedBytes >= limit) {
             // Set before the second read: a listener that reports meanwhile either sees the flag or is seen here.
             isFull = true;
             update();
@@ -61,7 +64,7 @@ final class CompletionBacklog {
     }
 
     private void update() {
-        if (addedBytes - reportedBytes < LIMIT) {
+        if (addedBytes - reportedBytes < limit) {
             isFull = false;
             monitor.signalResponse();
         }
@@ -88,7 +91,7 @@ final class CompletionBacklog {
                             ErrorCode.SEND_TIMED_OUT,
                             null,
                             () -> "earlier sends await their completion listeners: destination=" + destination
-                                    + " limit=" + LIMIT));
+                                    + " completionBacklogBytes=" + limit));
         } finally {
             threads.endWait();
             monitor.unlock();

@@ -24,10 +24,11 @@ public final class CompletionListenerDispatcher {
     /** The completions being reported; valid while the invoker has a current invocation. */
     private CompletionRun running;
 
-    public CompletionListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads) {
+    /** @param backlogLimit the bytes of messages that may await their listeners; 0 for no limit */
+    public CompletionListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads, int backlogLimit) {
         this.monitor = monitor;
         caller = new SerialListenerInvoker(monitor, threads, this::next);
-        backlog = new CompletionBacklog(monitor, threads, caller::thread);
+        backlog = new CompletionBacklog(backlogLimit, monitor, threads, caller::thread);
     }
 
     /**

@@ -100,6 +100,17 @@ class CompletionBacklogTest extends JmsTest {
     }
 
     @Test
+    void shouldHoldAnyAmountIfTheLimitIsOff() throws InterruptedException {
+        try (JMSContext context =
+                new EponaConnectionFactory(uri() + "?compression=lz4&completionBacklogBytes=0").createContext()) {
+            fill(context, () -> {});
+            send(context, () -> {});
+
+            releaseAndAwait(LIMIT + 1);
+        }
+    }
+
+    @Test
     void shouldAdmitASendForEachListenerThatReturns() throws Exception {
         try (JMSContext context = context(0)) {
             fill(context, () -> {});
