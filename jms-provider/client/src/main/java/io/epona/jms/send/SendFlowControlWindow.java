@@ -116,8 +116,8 @@ public final class SendFlowControlWindow {
             firstSendSequence = log.nextSequence();
             return true;
         }
-        // An asynchronous sender does not wait for the outcome of the first, and would overrun a full destination.
-        return isRejectionAnnounced && !log.isSettled(firstSendSequence);
+        // An asynchronous sender does not wait for the outcome of the first, and the others may be rejected like it.
+        return !log.isSettled(firstSendSequence);
     }
 
     /**

@@ -20,7 +20,9 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,37 @@ class NonPersistentOverrunTest extends JmsTest {
             long stored = admin.queue("full").messages();
             assertEquals(count, stored + rejectedCount.get());
             assertTrue(stored * length <= MAX_BYTES + WINDOW, "stored=" + stored);
+        }
+    }
+
+    @Test
+    void shouldRejectAllAsynchronousSendsThatFollowTheFirstToAFullQueue() throws Exception {
+        int count = 200;
+        BlockingQueue<Boolean> outcomes = new LinkedBlockingQueue<>();
+        CompletionListener listener = new CompletionListener() {
+            @Override
+            public void onCompletion(Message message) {
+                outcomes.add(true);
+            }
+
+            @Override
+            public void onException(Message message, Exception e) {
+                outcomes.add(false);
+            }
+        };
+        try (Connection connection = connect()) {
+            Session filling = connection.createSession();
+            filling.createProducer(filling.createQueue("full")).send(message(filling, MAX_BYTES));
+            Session session = connection.createSession();
+            MessageProducer producer = nonPersistentProducer(session);
+
+            for (int i = 0; i < count; i++) {
+                producer.send(message(session, 1), listener);
+            }
+
+            for (int i = 0; i < count; i++) {
+                assertEquals(false, outcomes.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS), "send " + i);
+            }
         }
     }
 
