@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.session.ClientPlatform;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.system.jms.transaction.XaTest;
 import io.epona.system.proxy.FrameProxy;

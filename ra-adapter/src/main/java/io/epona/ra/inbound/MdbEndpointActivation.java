@@ -2,7 +2,7 @@ package io.epona.ra.inbound;
 
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.recovery.MdbXaResourceFactory;
 import jakarta.jms.JMSException;

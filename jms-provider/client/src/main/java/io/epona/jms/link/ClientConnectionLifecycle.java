@@ -11,7 +11,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.WaitTimeouts;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameSessions;

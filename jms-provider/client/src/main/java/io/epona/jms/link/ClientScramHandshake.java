@@ -4,9 +4,9 @@ import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.scram.ScramClient;
 import io.epona.protocol.scram.ScramException;
-import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.channel.EventLoop;
 
 /** The client side of the mutual SCRAM authentication of one link. Event loop only. */
@@ -41,9 +41,9 @@ final class ClientScramHandshake {
     private void answer(ClientFrameReader reader, String challenge) {
         try {
             OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, credentials::keys));
-            Transports.execute(loop, () -> reader.writeNow(proof));
+            EventLoops.execute(loop, () -> reader.writeNow(proof));
         } catch (ScramException e) {
-            Transports.execute(loop, () -> reader.end(refusal(e)));
+            EventLoops.execute(loop, () -> reader.end(refusal(e)));
         }
     }
 

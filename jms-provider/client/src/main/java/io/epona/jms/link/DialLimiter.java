@@ -1,8 +1,8 @@
 package io.epona.jms.link;
 
 import io.epona.jms.link.SharedClientSocketPool.SocketKey;
-import io.epona.protocol.transport.ClientLoop;
-import io.epona.protocol.transport.Transports;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.EventLoops;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -137,7 +137,7 @@ final class DialLimiter {
                 queue.remove();
                 next.start();
                 // The caller has yet to offer its socket for sharing.
-                Transports.execute(loop, next.onTurn);
+                EventLoops.execute(loop, next.onTurn);
             }
         }
     }

@@ -2,7 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

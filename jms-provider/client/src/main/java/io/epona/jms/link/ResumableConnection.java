@@ -12,8 +12,8 @@ import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.transport.ClientLoop;
-import io.epona.protocol.transport.Transports;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.EventLoops;
 import jakarta.jms.JMSException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -128,7 +128,7 @@ public final class ResumableConnection implements XaSessionTransport {
      * @throws jakarta.jms.IllegalStateException if the connection was closed meanwhile and the event loop has stopped
      */
     private void execute(Runnable task) throws JMSException {
-        if (!Transports.execute(loop, task)) {
+        if (!EventLoops.execute(loop, task)) {
             throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection is closed");
         }
     }
@@ -177,7 +177,7 @@ public final class ResumableConnection implements XaSessionTransport {
         if (routes.sessions().stream().noneMatch(ClientSession::isCloseDeferred)) {
             end();
         } else if (isWatched.compareAndSet(false, true)) {
-            Transports.execute(loop, this::pollDeferredClose);
+            EventLoops.execute(loop, this::pollDeferredClose);
         }
     }
 
@@ -305,7 +305,7 @@ public final class ResumableConnection implements XaSessionTransport {
     @Override
     public void remove(int session) {
         routes.removeSession(session);
-        Transports.execute(loop, lifecycle::checkResumed);
+        EventLoops.execute(loop, lifecycle::checkResumed);
         if (isCloseRequested) {
             close();
         }

@@ -2,7 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ClientPlatform;
 import io.epona.logging.AsyncLogger;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 
 /** The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. Thread-safe. */
 final class SharedClientEventLoop {

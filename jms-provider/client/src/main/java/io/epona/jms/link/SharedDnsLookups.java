@@ -2,8 +2,8 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.EponaUri.Host;
-import io.epona.protocol.transport.ClientLoop;
-import io.epona.protocol.transport.Transports;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,6 +45,6 @@ final class SharedDnsLookups {
     }
 
     private void complete(Host host, List<InetSocketAddress> addresses) {
-        Transports.execute(loop, () -> pending.remove(host).forEach(waiter -> waiter.accept(addresses)));
+        EventLoops.execute(loop, () -> pending.remove(host).forEach(waiter -> waiter.accept(addresses)));
     }
 }

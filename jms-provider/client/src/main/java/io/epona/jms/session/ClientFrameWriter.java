@@ -1,7 +1,7 @@
 package io.epona.jms.session;
 
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.ConsumerCreditEncoder;

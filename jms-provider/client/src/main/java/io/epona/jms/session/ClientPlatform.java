@@ -1,6 +1,6 @@
 package io.epona.jms.session;
 
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.epona.jms.session;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;

@@ -2,7 +2,7 @@ package io.epona.jms.session;
 
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;

@@ -1,7 +1,8 @@
 package io.epona.jms.session;
 
-import io.epona.protocol.transport.ClientLoop;
-import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
@@ -16,7 +17,7 @@ import java.util.random.RandomGenerator;
 final class SystemClientPlatform implements ClientPlatform {
     @Override
     public ClientLoop newLoop() {
-        return Transports.newClientLoop("epona-client");
+        return EventLoops.newClientLoop("epona-client");
     }
 
     @Override

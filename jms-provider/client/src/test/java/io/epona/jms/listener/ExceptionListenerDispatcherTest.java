@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.jms.Await;
 import io.epona.jms.session.ClientPlatform;
-import io.epona.protocol.transport.SharedDaemonThreadFactory;
+import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,9 +3,9 @@ package io.epona.jms.session;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.Protocol;
-import io.epona.protocol.transport.ClientEventLoop;
+import io.epona.protocol.loop.ClientEventLoop;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.transport.FrameLink;
-import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +16,7 @@ class ClientFrameWriterTest implements FrameLink {
     private static final int ROUND_COUNT = 50_000;
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final ClientEventLoop loop = Transports.newClientLoop("test-writer");
+    private final ClientEventLoop loop = EventLoops.newClientLoop("test-writer");
     private final ClientFrameWriter writer = new ClientFrameWriter(loop);
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.ClientEventLoop;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.channel.socket.nio.NioSocketChannel;

@@ -16,9 +16,9 @@ final class FileDescriptorBudget {
     /** For handshakes, and as many again for administrators. */
     private final int reserve;
     /** Oldest first. */
-    private final Set<MultiplexedSocket> handshaking = new LinkedHashSet<>();
+    private final Set<BudgetedSocket> handshaking = new LinkedHashSet<>();
 
-    private final Set<MultiplexedSocket> established = new HashSet<>();
+    private final Set<BudgetedSocket> established = new HashSet<>();
 
     FileDescriptorBudget(int limit) {
         this.limit = limit;
@@ -26,10 +26,10 @@ final class FileDescriptorBudget {
     }
 
     /** Beyond the limit, closes the oldest socket that has not completed its handshake. */
-    void onAccepted(MultiplexedSocket socket) {
+    void onAccepted(BudgetedSocket socket) {
         handshaking.add(socket);
         if (handshaking.size() + established.size() > limit) {
-            MultiplexedSocket oldest = handshaking.iterator().next();
+            BudgetedSocket oldest = handshaking.iterator().next();
             handshaking.remove(oldest);
             oldest.reject(ErrorCode.TOO_MANY_CONNECTIONS, "too many sockets for the open file limit: limit=" + limit);
             oldest.drop();
@@ -37,17 +37,17 @@ final class FileDescriptorBudget {
     }
 
     /** Whether a connection may be established on a socket. */
-    boolean admits(MultiplexedSocket socket, boolean isAdministrator) {
+    boolean admits(BudgetedSocket socket, boolean isAdministrator) {
         return established.contains(socket) || established.size() < establishedLimit(isAdministrator);
     }
 
-    void onEstablished(MultiplexedSocket socket) {
+    void onEstablished(BudgetedSocket socket) {
         if (handshaking.remove(socket)) {
             established.add(socket);
         }
     }
 
-    void onClosed(MultiplexedSocket socket) {
+    void onClosed(BudgetedSocket socket) {
         handshaking.remove(socket);
         established.remove(socket);
     }

@@ -77,7 +77,7 @@ final class FragmentReceiver {
         }
 
         @Override
-        public PartialFrame.Source socket() {
+        public BudgetedSocket socket() {
             return socket;
         }
 

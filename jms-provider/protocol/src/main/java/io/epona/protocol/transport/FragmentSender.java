@@ -2,6 +2,7 @@ package io.epona.protocol.transport;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.Channel;
 import java.util.ArrayDeque;
@@ -32,7 +33,7 @@ final class FragmentSender {
     private final LargeFrameQuota open = new LargeFrameQuota(FragmentFrames.OPEN_LENGTH);
 
     /** The links with unsent or unacknowledged fragments. */
-    private final Map<MultiplexedTcpLink, Outbox> outboxes = new LinkedHashMap<>();
+    private final Map<Link, Outbox> outboxes = new LinkedHashMap<>();
 
     /** The frames that wait for others to finish. */
     private final ArrayDeque<Transfer> unopened = new ArrayDeque<>();
@@ -43,6 +44,25 @@ final class FragmentSender {
     private final NioBuffer head = NioBuffer.growable(HEAD_LENGTH);
     private long acknowledgedCount;
     private boolean isSendScheduled;
+
+    /** A link whose frames are sent. */
+    interface Link {
+        /** Identifies the link within its socket. */
+        int number();
+
+        /** Null unless fragments are enabled. */
+        FrameSessions sessions();
+
+        /** Whether all of its frames have to go through the sender. */
+        void setInterleaving(boolean isInterleaving);
+
+        void onTransferProgress(int session);
+
+        void onWritabilityChanged();
+
+        /** The peer has received all large frames. */
+        void onFragmentsAcknowledged();
+    }
 
     private enum State {
         UNOPENED,
@@ -68,12 +88,12 @@ final class FragmentSender {
     }
 
     private final class Outbox implements SessionSequencer.Output {
-        private final MultiplexedTcpLink link;
+        private final Link link;
         private final SessionSequencer sequencer = new SessionSequencer(this);
         private final Map<Integer, Transfer> transfers = new LinkedHashMap<>();
         private final ArrayDeque<SentFragment> unacknowledged = new ArrayDeque<>();
 
-        Outbox(MultiplexedTcpLink link) {
+        Outbox(Link link) {
             this.link = link;
         }
 
@@ -103,7 +123,7 @@ final class FragmentSender {
      *
      * @return the memory that now waits behind the link's large frames
      */
-    long write(MultiplexedTcpLink link, ByteBuf frames) {
+    long write(Link link, ByteBuf frames) {
         SessionSequencer sequencer = outboxes.computeIfAbsent(link, Outbox::new).sequencer;
         int start = frames.readerIndex();
         int session = sessionAt(link, frames, start);
@@ -124,7 +144,7 @@ final class FragmentSender {
         return start + Protocol.LENGTH_PREFIX + frames.getIntLE(start);
     }
 
-    private int sessionAt(MultiplexedTcpLink link, ByteBuf frames, int start) {
+    private int sessionAt(Link link, ByteBuf frames, int start) {
         int length = Math.min(HEAD_LENGTH, frames.getIntLE(start));
         frames.getBytes(start + Protocol.LENGTH_PREFIX, head.byteArray(), 0, length);
         return link.sessions().sessionOf(head, 0, length);
@@ -139,7 +159,7 @@ final class FragmentSender {
     }
 
     /** See {@link FrameLink#isSessionBusy}. */
-    boolean isBusy(MultiplexedTcpLink link, int session) {
+    boolean isBusy(Link link, int session) {
         Outbox outbox = outboxes.get(link);
         if (outbox == null || !outbox.sequencer.mustWait(session)) {
             return false;
@@ -149,7 +169,7 @@ final class FragmentSender {
     }
 
     /** Returns false if the session has no frame that waits for a grant. */
-    boolean onGranted(MultiplexedTcpLink link, int session) {
+    boolean onGranted(Link link, int session) {
         Outbox outbox = outboxes.get(link);
         Transfer transfer = outbox == null ? null : outbox.transfers.get(session);
         if (transfer == null || transfer.state != State.ANNOUNCED) {
@@ -161,7 +181,7 @@ final class FragmentSender {
     }
 
     /** Returns false if fewer fragments were sent. */
-    boolean onAcknowledged(MultiplexedTcpLink link, long count) {
+    boolean onAcknowledged(Link link, long count) {
         Outbox outbox = outboxes.get(link);
         if (outbox == null || count > outbox.unacknowledged.size()) {
             return false;
@@ -256,7 +276,7 @@ final class FragmentSender {
     }
 
     /** Drops all that a link has not sent yet. */
-    void remove(MultiplexedTcpLink link) {
+    void remove(Link link) {
         Outbox outbox = outboxes.remove(link);
         if (outbox == null) {
             return;
@@ -279,7 +299,7 @@ final class FragmentSender {
     }
 
     /** Whether a link has unsent or unacknowledged fragments. */
-    boolean isSending(MultiplexedTcpLink link) {
+    boolean isSending(Link link) {
         return outboxes.containsKey(link);
     }
 

@@ -3,6 +3,7 @@ package io.epona.protocol.transport;
 import io.epona.buffer.NioBuffer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
@@ -58,7 +59,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
                 server.budget.add(server);
             }
             server.listener = accepting.listeners().apply(server);
-            if (!Transports.execute(
+            if (!EventLoops.execute(
                     client.loop, () -> client.listener = connecting.listeners().apply(client))) {
                 server.end();
             }
@@ -69,7 +70,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     public void write(ByteBuf frames) {
         writtenBytes += frames.readableBytes();
         unreadBytes.addAndGet(frames.readableBytes());
-        if (!Transports.execute(peer.loop, () -> peer.receive(frames))) {
+        if (!EventLoops.execute(peer.loop, () -> peer.receive(frames))) {
             // The other side shut its event loop down without closing the link, as a stopped broker does.
             frames.release();
             loop.execute(this::end);
@@ -115,7 +116,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
         long after = unreadBytes.addAndGet(-length);
         if (after <= LOW_WATER_MARK && after + length > LOW_WATER_MARK) {
             // If the loop has ended, nobody waits to write.
-            Transports.execute(loop, this::notifyWritable);
+            EventLoops.execute(loop, this::notifyWritable);
         }
     }
 
@@ -162,7 +163,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     @Override
     public void close() {
         for (InJvmFrameLink side : List.of(peer, this)) {
-            if (!Transports.execute(side.loop, side == this ? this::end : side::onClosedByPeer)) {
+            if (!EventLoops.execute(side.loop, side == this ? this::end : side::onClosedByPeer)) {
                 // That side's event loop has ended, and with it everything on it.
                 side.unreadBytes.set(0);
             }

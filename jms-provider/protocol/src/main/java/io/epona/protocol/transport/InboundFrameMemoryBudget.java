@@ -38,7 +38,7 @@ final class InboundFrameMemoryBudget {
         long progress();
 
         /** The socket that the frame comes from. */
-        PartialFrame.Source socket();
+        BudgetedSocket socket();
     }
 
     InboundFrameMemoryBudget(EventLoop loop, long limit, long stallTimeoutMs) {

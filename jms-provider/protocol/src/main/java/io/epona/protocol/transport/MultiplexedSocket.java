@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.protocol.tls.CertificateSubjectNames;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.Channel;
@@ -28,7 +29,7 @@ import javax.net.ssl.SSLException;
  * selects the link of the following frames.
  */
 final class MultiplexedSocket extends ChannelInboundHandlerAdapter
-        implements PartialFrame.Source, SocketWriteQueue.Listener {
+        implements BudgetedSocket, SocketWriteQueue.Listener {
     private static final AsyncLogger LOGGER = AsyncLogger.of(MultiplexedSocket.class);
 
     /** Null once a client has its first link, whose owner may be closed long before the socket is. */
@@ -278,7 +279,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
     }
 
     /** Closes the whole socket after a framing error: the start of the next frame is unknown for all links. */
-    void reject(ErrorCode code, String reason) {
+    @Override
+    public void reject(ErrorCode code, String reason) {
         if (incoming != null) {
             incoming.onMalformed(code, reason);
         }
@@ -445,10 +447,15 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         link.end();
         if (sender.isSending(link)) {
             // An acknowledgement that reaches a closed socket resets it, and the peer loses what it has not read yet.
-            backlog.ifPeerStopsReading(() -> sender.isSending(link), () -> finishClose(link));
+            backlog.ifPeerStopsReading(() -> sender.isSending(link), () -> abandon(link));
         } else {
             finishClose(link);
         }
+    }
+
+    private void abandon(MultiplexedTcpLink link) {
+        LOGGER.warn("large frames of a closed link dropped, its peer does not read: peer={}", link.remoteAddress());
+        finishClose(link);
     }
 
     /** Closes a link that has been ended, and drops what it has not sent. */
@@ -469,7 +476,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    void drop() {
+    @Override
+    public void drop() {
         channel.close();
     }
 

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.agrona.DirectBuffer;
 
 /** One of the links multiplexed over a socket. Its state belongs to the socket's event loop. */
-final class MultiplexedTcpLink implements FrameLink {
+final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
     private final MultiplexedSocket socket;
     private final int number;
     private final FrameListener listener;
@@ -31,7 +31,8 @@ final class MultiplexedTcpLink implements FrameLink {
         listener = listeners.apply(this);
     }
 
-    int number() {
+    @Override
+    public int number() {
         return number;
     }
 
@@ -77,8 +78,8 @@ final class MultiplexedTcpLink implements FrameLink {
         listener.onMalformed(code, reason);
     }
 
-    /** Null unless fragments are enabled. */
-    FrameSessions sessions() {
+    @Override
+    public FrameSessions sessions() {
         return sessions;
     }
 
@@ -93,22 +94,25 @@ final class MultiplexedTcpLink implements FrameLink {
         }
     }
 
-    void setInterleaving(boolean isInterleaving) {
+    @Override
+    public void setInterleaving(boolean isInterleaving) {
         this.isInterleaving = isInterleaving;
     }
 
-    void onTransferProgress(int session) {
+    @Override
+    public void onTransferProgress(int session) {
         listener.onTransferProgress(session);
     }
 
-    /** The peer has received all large frames. */
-    void onFragmentsAcknowledged() {
+    @Override
+    public void onFragmentsAcknowledged() {
         if (!isOpen) {
             socket.finishClose(this);
         }
     }
 
-    void onWritabilityChanged() {
+    @Override
+    public void onWritabilityChanged() {
         if (isOpen) {
             listener.onWritabilityChanged();
         }

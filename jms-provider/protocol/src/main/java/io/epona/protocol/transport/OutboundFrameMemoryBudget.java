@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.List;

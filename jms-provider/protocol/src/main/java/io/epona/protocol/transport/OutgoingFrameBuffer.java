@@ -3,6 +3,8 @@ package io.epona.protocol.transport;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.FrameBufferPool;
+import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;

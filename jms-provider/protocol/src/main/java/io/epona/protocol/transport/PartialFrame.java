@@ -12,7 +12,7 @@ final class PartialFrame implements InboundFrameMemoryBudget.Claim {
     /** A shorter part, such as that of an acknowledgement, is never rejected. */
     private static final int FREE_LENGTH = 4 * 1024;
 
-    private final Source socket;
+    private final BudgetedSocket socket;
     /** Null on a socket without a budget. */
     private final InboundFrameMemoryBudget budget;
 
@@ -25,19 +25,7 @@ final class PartialFrame implements InboundFrameMemoryBudget.Claim {
     private boolean isWaiting;
     private int unreserved;
 
-    /** The socket that the frame comes from. */
-    interface Source {
-        /** Reading is to pause, or to resume. */
-        void setWaitingForMemory(boolean isWaiting);
-
-        /** Whether the socket is not read, for another reason than a lack of memory. */
-        boolean isPaused();
-
-        /** Closes the socket to free its memory. */
-        void evict(String reason);
-    }
-
-    PartialFrame(Source socket, InboundFrameMemoryBudget budget) {
+    PartialFrame(BudgetedSocket socket, InboundFrameMemoryBudget budget) {
         this.socket = socket;
         this.budget = budget;
     }
@@ -103,7 +91,7 @@ final class PartialFrame implements InboundFrameMemoryBudget.Claim {
     }
 
     @Override
-    public Source socket() {
+    public BudgetedSocket socket() {
         return socket;
     }
 

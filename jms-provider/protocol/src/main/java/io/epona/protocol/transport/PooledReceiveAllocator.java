@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.FrameBufferPool;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 import io.epona.shaded.io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;

@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.EventLoops;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.CompositeByteBuf;
 import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
@@ -92,7 +93,7 @@ public final class SharedMessageBuffers {
         @Override
         protected void deallocate() {
             super.deallocate();
-            if (loop.inEventLoop() || !Transports.execute(loop, () -> SharedMessageBuffers.this.release(copy))) {
+            if (loop.inEventLoop() || !EventLoops.execute(loop, () -> SharedMessageBuffers.this.release(copy))) {
                 SharedMessageBuffers.this.release(copy);
             }
         }

@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
 

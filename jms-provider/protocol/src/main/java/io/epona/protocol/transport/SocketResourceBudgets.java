@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.AsyncNettyLogger;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.util.internal.PlatformDependent;
 

@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
@@ -15,7 +16,7 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
 
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final MultiplexedSocket socket;
+    private final BudgetedSocket socket;
     private final Channel channel;
     private final SocketWriteQueue queue;
     private final FragmentSender fragments;
@@ -26,7 +27,7 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
     /** Counts the signs of progress other than completed writes. */
     private long signCount;
 
-    SocketWriteBacklog(MultiplexedSocket socket, Channel channel, SocketWriteQueue queue, FragmentSender fragments) {
+    SocketWriteBacklog(BudgetedSocket socket, Channel channel, SocketWriteQueue queue, FragmentSender fragments) {
         this.socket = socket;
         this.channel = channel;
         this.queue = queue;

@@ -2,6 +2,7 @@ package io.epona.protocol.transport;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.handler.codec.ByteToMessageDecoder;
@@ -41,7 +42,7 @@ final class TlsDetector extends ByteToMessageDecoder {
 
     private void makeEngine(ChannelHandlerContext context) {
         SSLEngine engine = acceptor.context().createSSLEngine();
-        Transports.execute(context.channel().eventLoop(), () -> open(context, engine));
+        EventLoops.execute(context.channel().eventLoop(), () -> open(context, engine));
     }
 
     private void open(ChannelHandlerContext context, SSLEngine engine) {

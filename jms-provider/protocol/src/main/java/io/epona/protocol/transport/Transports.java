@@ -1,5 +1,7 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.AsyncNettyLogger;
+import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.shaded.io.netty.bootstrap.Bootstrap;
 import io.epona.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
@@ -29,11 +31,10 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 
-/** Creates event loops, and listens and connects over TCP, TLS or within the JVM. Thread-safe. */
+/** Creates server event loops, and listens and connects over TCP, TLS or within the JVM. Thread-safe. */
 public final class Transports {
     static {
         AsyncNettyLogger.install();
@@ -85,21 +86,6 @@ public final class Transports {
     public static EventLoopGroup newServerLoop(String threadName) {
         IoHandlerFactory handlers = Listening.USES_EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), handlers);
-    }
-
-    /** Creates a client event loop with a daemon thread of this name. The caller shuts it down. */
-    public static ClientEventLoop newClientLoop(String threadName) {
-        return new ClientEventLoop(threadName);
-    }
-
-    /** Submits a task to an event loop; returns false if the loop has shut down. */
-    public static boolean execute(EventLoop loop, Runnable task) {
-        try {
-            loop.execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
     }
 
     /** Accepts connections on a TCP address. The future fails if the address cannot be bound. */

@@ -2,6 +2,7 @@ package io.epona.protocol.transport;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;

@@ -143,6 +143,18 @@ class FragmentTest {
     }
 
     @Test
+    void shouldGiveUpOnTheFragmentsOfAClosedLinkOnceThePeerStopsReading() {
+        client.first().write(SEND, LARGE, 1);
+        client.first().link.close();
+        client.advanceMs(20_000);
+        assertTrue(client.isOpen());
+
+        client.advanceMs(40_000);
+
+        assertFalse(client.isOpen());
+    }
+
+    @Test
     void shouldFillASlowLinkWithoutBuildingUpAQueue() {
         int bytesPerMs = 200;
         server.first().write(DeliveryEncoder.TEMPLATE_ID, LARGE, 10);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.EventLoopGroup;
 import java.io.OutputStream;
@@ -28,7 +29,7 @@ class SharedSocketTest {
     private static final int TIMEOUT_S = 10;
 
     private final EventLoopGroup serverLoop = Transports.newServerLoop("test-server");
-    private final EventLoopGroup clientLoop = Transports.newClientLoop("test-client");
+    private final EventLoopGroup clientLoop = EventLoops.newClientLoop("test-client");
     /** The server side of each link, in accept order. */
     private final BlockingQueue<LinkRecorder> accepted = new LinkedBlockingQueue<>();
 

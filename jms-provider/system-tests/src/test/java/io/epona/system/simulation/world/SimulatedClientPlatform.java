@@ -1,7 +1,7 @@
 package io.epona.system.simulation.world;
 
 import io.epona.jms.session.ClientPlatform;
-import io.epona.protocol.transport.ClientLoop;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.epona.system.simulation.world;
 
-import io.epona.protocol.transport.ClientLoop;
-import io.epona.protocol.transport.FrameBufferPool;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.FrameBufferPool;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.channel.ChannelPromise;

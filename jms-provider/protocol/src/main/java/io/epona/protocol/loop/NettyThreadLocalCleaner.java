@@ -1,4 +1,4 @@
-package io.epona.protocol.transport;
+package io.epona.protocol.loop;
 
 import io.epona.shaded.io.netty.util.concurrent.FastThreadLocal;
 import io.epona.shaded.io.netty.util.internal.InternalThreadLocalMap;

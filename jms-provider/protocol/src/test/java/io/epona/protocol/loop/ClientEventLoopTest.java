@@ -1,4 +1,4 @@
-package io.epona.protocol.transport;
+package io.epona.protocol.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +17,7 @@ class ClientEventLoopTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long LONG_NS = TIMEOUT.toNanos();
 
-    private final ClientEventLoop loop = Transports.newClientLoop("test-client");
+    private final ClientEventLoop loop = EventLoops.newClientLoop("test-client");
 
     @AfterEach
     void stop() {

@@ -1,4 +1,4 @@
-package io.epona.protocol.transport;
+package io.epona.protocol.loop;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.UnpooledByteBufAllocator;
@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class FrameBufferPool {
     /** Larger buffers are not pooled here. */
-    static final int MAX_LENGTH = 64 * 1024;
+    public static final int MAX_LENGTH = 64 * 1024;
 
     private static final int SHORT_LENGTH = 4 * 1024;
     private static final int SHORT_COUNT = 256;
@@ -30,7 +30,7 @@ public final class FrameBufferPool {
     public FrameBufferPool() {}
 
     /** An empty buffer with at least this capacity, which must not exceed {@link #MAX_LENGTH}. */
-    ByteBuf take(int length) {
+    public ByteBuf take(int length) {
         boolean isShort = length <= SHORT_LENGTH;
         ByteBuffer memory;
         lock.lock();

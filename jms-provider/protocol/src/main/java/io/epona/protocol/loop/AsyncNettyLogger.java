@@ -1,4 +1,4 @@
-package io.epona.protocol.transport;
+package io.epona.protocol.loop;
 
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.io.netty.util.internal.logging.AbstractInternalLogger;
@@ -7,7 +7,7 @@ import io.epona.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import org.slf4j.event.Level;
 
 /** Passes the lines of the relocated Netty, which logs on its event loops, to an {@link AsyncLogger}. Thread-safe. */
-final class AsyncNettyLogger extends AbstractInternalLogger {
+public final class AsyncNettyLogger extends AbstractInternalLogger {
     private static final long serialVersionUID = 1;
 
     private final transient AsyncLogger logger;
@@ -18,7 +18,7 @@ final class AsyncNettyLogger extends AbstractInternalLogger {
     }
 
     /** Netty's classes get their loggers as they are initialized, so each class that may use Netty first calls this. */
-    static void install() {
+    public static void install() {
         InternalLoggerFactory.setDefaultFactory(new InternalLoggerFactory() {
             @Override
             protected InternalLogger newInstance(String name) {

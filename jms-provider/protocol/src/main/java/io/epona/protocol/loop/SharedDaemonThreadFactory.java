@@ -1,4 +1,4 @@
-package io.epona.protocol.transport;
+package io.epona.protocol.loop;
 
 import io.epona.protocol.WaitTimeouts;
 import java.security.AccessController;
