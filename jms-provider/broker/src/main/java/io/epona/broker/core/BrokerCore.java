@@ -11,6 +11,7 @@ import io.epona.broker.admin.ScheduleRequestHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.backup.BackupRequestHandler;
 import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.delivery.BacklogIndexUpdater;
 import io.epona.broker.delivery.DeadLetterMover;
 import io.epona.broker.delivery.DeliveryScheduler;
@@ -36,7 +37,7 @@ import io.epona.broker.integrity.JournalCorruptionScanner;
 import io.epona.broker.metrics.MetricsHistoryReport;
 import io.epona.broker.metrics.MetricsHistorySampler;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.recovery.BrokerConsistencyCheck;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
@@ -119,7 +120,7 @@ public final class BrokerCore {
             throws JournalOpenException {
         this.loop = loop;
         this.clock = clock;
-        QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
+        DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
         DestinationPolicyResolver policies = new DestinationPolicyResolver(settings.destinations());
         this.state = BrokerState.empty(settings, policies, deadlines, this::onWork, clock);
         BrokerRecovery recovery = new BrokerRecovery(state);

@@ -1,7 +1,7 @@
 package io.epona.broker.delivery;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -23,7 +23,7 @@ public final class MessageDeadlineTimer {
 
     private static final long NO_TIMER = Long.MAX_VALUE;
 
-    private final QueueChunkDeadlineHeap deadlines;
+    private final DeadlineHeap<QueueEntryChunk> deadlines;
     private final ExpiredMessageHandler expiry;
     private final RedeliveryHandler redelivery;
     private final DeadLetterMover deadLetters;
@@ -33,7 +33,7 @@ public final class MessageDeadlineTimer {
     private long timerMs = NO_TIMER;
 
     public MessageDeadlineTimer(
-            QueueChunkDeadlineHeap deadlines,
+            DeadlineHeap<QueueEntryChunk> deadlines,
             ExpiredMessageHandler expiry,
             RedeliveryHandler redelivery,
             DeadLetterMover deadLetters,
@@ -49,7 +49,7 @@ public final class MessageDeadlineTimer {
 
     /** Processes a bounded number of due chunks. */
     public void release() {
-        if (deadlines.nextMs() == QueueChunkDeadlineHeap.NEVER || deadLetters.isSaturated()) {
+        if (deadlines.nextMs() == DeadlineHeap.NEVER || deadLetters.isSaturated()) {
             return;
         }
         long nowMs = clock.time();
@@ -70,7 +70,7 @@ public final class MessageDeadlineTimer {
     /** Called at the end of a duty cycle. Ensures that another one starts when the next message is due. */
     public void arm() {
         long nextMs = deadlines.nextMs();
-        if (nextMs == QueueChunkDeadlineHeap.NEVER || deadLetters.isSaturated()) {
+        if (nextMs == DeadlineHeap.NEVER || deadLetters.isSaturated()) {
             return;
         }
         long nowMs = clock.time();

@@ -1,7 +1,8 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -28,7 +29,7 @@ public final class DestinationRegistry {
 
     private final JournalEffectWriter effects;
     private final Consumer<MessageQueue> onWork;
-    private final QueueChunkDeadlineHeap deadlines;
+    private final DeadlineHeap<QueueEntryChunk> deadlines;
     private final SparseChunkCompactor sparseChunks;
     private final DestinationPolicyResolver policies;
     private final SendDestinationRegistry targets;
@@ -48,7 +49,7 @@ public final class DestinationRegistry {
     public DestinationRegistry(
             JournalEffectWriter effects,
             Consumer<MessageQueue> onWork,
-            QueueChunkDeadlineHeap deadlines,
+            DeadlineHeap<QueueEntryChunk> deadlines,
             SparseChunkCompactor sparseChunks,
             DestinationPolicyResolver policies,
             SendDestinationRegistry targets,

@@ -1,5 +1,6 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.LongRowHashTable;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +194,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static long load(QueueEntryChunk chunk, int index) {
         return switch (chunk.state(index)) {
             case LOCKED -> MessageGroupKey.isHeld(chunk.group(index)) ? ONE_WAITING : ONE_IN_FLIGHT;
-            case DELAYED -> QueueEntryDeadlines.isAwaitingRedelivery(chunk, index) ? ONE_WAITING : 0;
+            case DELAYED -> chunk.isAwaitingRedelivery(index) ? ONE_WAITING : 0;
             case READY, GONE -> 0;
         };
     }

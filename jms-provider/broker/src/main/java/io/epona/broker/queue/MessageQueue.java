@@ -1,5 +1,6 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -16,7 +17,7 @@ public final class MessageQueue {
     private final QueueName name;
     private final boolean isDurable;
     private final Consumer<MessageQueue> onWork;
-    final QueueChunkDeadlineHeap deadlines;
+    final DeadlineHeap<QueueEntryChunk> deadlines;
     final SparseChunkCompactor compactor;
     final QueuePriorityLane[] lanes = new QueuePriorityLane[PRIORITIES];
     private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
@@ -38,13 +39,7 @@ public final class MessageQueue {
 
     /** Creates a JMS queue with a deadline heap and a compactor of its own, which no duty cycle runs. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
-        this(
-                number,
-                QueueName.ofQueue(name),
-                isDurable,
-                onWork,
-                new QueueChunkDeadlineHeap(),
-                new SparseChunkCompactor());
+        this(number, QueueName.ofQueue(name), isDurable, onWork, new DeadlineHeap<>(), new SparseChunkCompactor());
     }
 
     /**
@@ -61,7 +56,7 @@ public final class MessageQueue {
             QueueName name,
             boolean isDurable,
             Consumer<MessageQueue> onWork,
-            QueueChunkDeadlineHeap deadlines,
+            DeadlineHeap<QueueEntryChunk> deadlines,
             SparseChunkCompactor compactor) {
         this.number = number;
         this.name = name;
@@ -392,6 +387,6 @@ public final class MessageQueue {
 
     /** Visits all messages, including those in flight. The visitor must not change the queue. */
     public void forEach(QueueEntryVisitor visitor) {
-        forEachChunk(chunk -> chunk.forEachLive(visitor));
+        forEachChunk(chunk -> chunk.forEachLive(index -> visitor.onEntry(chunk, index)));
     }
 }

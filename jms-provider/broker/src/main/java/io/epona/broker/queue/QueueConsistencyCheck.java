@@ -1,5 +1,6 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -72,9 +73,7 @@ public final class QueueConsistencyCheck {
             bytes += chunk.length(i);
             delayed += chunk.state(i) == QueueEntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
-            if (isServed
-                    && QueueEntryDeadlines.deadlineMs(chunk, i) != QueueChunkDeadlineHeap.NEVER
-                    && chunk.heapIndex() == QueueChunkDeadlineHeap.NOT_IN_HEAP) {
+            if (isServed && chunk.deadlineMs(i) != DeadlineHeap.NEVER && !chunk.isScheduled()) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }
         }

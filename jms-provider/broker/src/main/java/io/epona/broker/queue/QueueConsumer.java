@@ -1,5 +1,6 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.LongHeap;
 import io.epona.protocol.Protocol;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */

@@ -1,6 +1,8 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /**
  * Consecutive entries of a lane, stored in primitive arrays. An entry takes 24 contiguous bytes for cache locality,
@@ -9,8 +11,11 @@ import java.util.Arrays;
  * <p>A chunk and an index identify an entry until the {@link SparseChunkCompactor} runs next. A {@link #handle} does so
  * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction. Entries
  * are inserted in the middle only during recovery or a seek, when no handles exist.
+ *
+ * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
+ * expiring message needs no object or timer of its own.
  */
-public final class QueueEntryChunk {
+public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** The number of slots that a handle can address. */
     public static final int CAPACITY = 512;
 
@@ -37,8 +42,6 @@ public final class QueueEntryChunk {
     private short compactedCount;
 
     private boolean isListedAsSparse;
-    private long deadlineMs = QueueChunkDeadlineHeap.NEVER;
-    private int heapIndex = QueueChunkDeadlineHeap.NOT_IN_HEAP;
     private int size;
     private int liveCount;
     /** Advances by {@link #CAPACITY} whenever the slots are reused; never negative. */
@@ -88,24 +91,6 @@ public final class QueueEntryChunk {
         return lane;
     }
 
-    /** This chunk's key in {@link QueueChunkDeadlineHeap}: no entry is due or expires earlier. */
-    long deadlineMs() {
-        return deadlineMs;
-    }
-
-    void deadlineMs(long newDeadlineMs) {
-        deadlineMs = newDeadlineMs;
-    }
-
-    /** This chunk's index in {@link QueueChunkDeadlineHeap}, which maintains it. */
-    int heapIndex() {
-        return heapIndex;
-    }
-
-    void heapIndex(int newHeapIndex) {
-        heapIndex = newHeapIndex;
-    }
-
     /** Whether the {@link SparseChunkCompactor} has listed this chunk. */
     boolean isListedAsSparse() {
         return isListedAsSparse;
@@ -153,7 +138,7 @@ public final class QueueEntryChunk {
 
     /** Marks all entries as removed because the queue was deleted. */
     void retire() {
-        forEachLive((chunk, index) -> changeState(index, QueueEntryState.GONE));
+        forEachLive(index -> changeState(index, QueueEntryState.GONE));
     }
 
     /** Resets the chunk for reuse. All entries must have been removed. */
@@ -282,7 +267,7 @@ public final class QueueEntryChunk {
         upper.size = size - half;
         upper.fields = Arrays.copyOfRange(fields, half * FIELDS, size * FIELDS);
         upper.optional = optional == null ? null : optional.copy(half, upper.size);
-        upper.forEachLive((chunk, index) -> {
+        upper.forEachLive(index -> {
             upper.setPosition(index, upper.position(index));
             upper.liveCount++;
             upper.retainedBytes += upper.share(index);
@@ -318,10 +303,11 @@ public final class QueueEntryChunk {
         return at >= 0 ? at + 1 : -at - 1;
     }
 
-    void forEachLive(QueueEntryVisitor visitor) {
+    /** Visits the indexes of the entries that have not been removed. */
+    void forEachLive(IntConsumer visitor) {
         for (int i = 0; i < size; i++) {
             if (!isGone(i)) {
-                visitor.onEntry(this, i);
+                visitor.accept(i);
             }
         }
     }
@@ -367,6 +353,22 @@ public final class QueueEntryChunk {
             }
             optional.expirationsMs[index] = expirationMs;
         }
+    }
+
+    /** When an entry becomes due or expires, or {@link DeadlineHeap#NEVER}. */
+    long deadlineMs(int index) {
+        QueueEntryState state = state(index);
+        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
+            return DeadlineHeap.NEVER;
+        }
+        long expirationMs = expirationMs(index);
+        long endMs = expirationMs == 0 ? DeadlineHeap.NEVER : expirationMs;
+        return state == QueueEntryState.DELAYED ? Math.min(endMs, dueMs(index)) : endMs;
+    }
+
+    /** Whether a message is waiting for redelivery and does not expire before then. */
+    boolean isAwaitingRedelivery(int index) {
+        return state(index) == QueueEntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, dueMs(index));
     }
 
     /** Whether any entry can have a deadline. */

@@ -1,5 +1,7 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.DeadlineHeap;
+
 /** Handles the deadlines of delayed and expiring queue entries, and reschedules such entries. */
 public final class QueueEntryDeadlines {
     /**
@@ -10,41 +12,23 @@ public final class QueueEntryDeadlines {
 
     private QueueEntryDeadlines() {}
 
-    /** When an entry becomes due or expires, or {@link QueueChunkDeadlineHeap#NEVER}. */
-    static long deadlineMs(QueueEntryChunk chunk, int index) {
-        QueueEntryState state = chunk.state(index);
-        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
-            return QueueChunkDeadlineHeap.NEVER;
-        }
-        long expirationMs = chunk.expirationMs(index);
-        long endMs = expirationMs == 0 ? QueueChunkDeadlineHeap.NEVER : expirationMs;
-        return state == QueueEntryState.DELAYED ? Math.min(endMs, chunk.dueMs(index)) : endMs;
-    }
-
-    /** Whether a message is waiting for redelivery and does not expire before then. */
-    static boolean isAwaitingRedelivery(QueueEntryChunk chunk, int index) {
-        return chunk.state(index) == QueueEntryState.DELAYED
-                && chunk.deliveryCount(index) > 0
-                && !chunk.isExpired(index, chunk.dueMs(index));
-    }
-
     static boolean isAwaitingDeadLetter(QueueEntryChunk chunk, int index) {
         return chunk.dueMs(index) == DEAD_LETTER_DUE_MS && chunk.deliveryCount(index) > 0;
     }
 
     /** Ensures that a chunk is scheduled no later than the earliest deadline of its entries. */
-    static void schedule(QueueChunkDeadlineHeap deadlines, QueueEntryChunk chunk) {
+    static void schedule(DeadlineHeap<QueueEntryChunk> deadlines, QueueEntryChunk chunk) {
         if (chunk.mayHaveDeadlines()) {
-            long earliestMs = QueueChunkDeadlineHeap.NEVER;
+            long earliestMs = DeadlineHeap.NEVER;
             for (int i = 0; i < chunk.size(); i++) {
-                earliestMs = Math.min(earliestMs, deadlineMs(chunk, i));
+                earliestMs = Math.min(earliestMs, chunk.deadlineMs(i));
             }
             deadlines.schedule(chunk, earliestMs);
         }
     }
 
     /**
-     * Processes a chunk from {@link QueueChunkDeadlineHeap#pollDue}: makes due messages ready, and schedules the chunk's next
+     * Processes a chunk from {@link DeadlineHeap#pollDue}: makes due messages ready, and schedules the chunk's next
      * deadline.
      *
      * @param onExpired receives the expired messages, and must remove or delay them
@@ -57,7 +41,7 @@ public final class QueueEntryDeadlines {
             QueueEntryVisitor onExpired,
             QueueEntryVisitor onDeadLetter) {
         for (int i = 0; i < chunk.size(); i++) {
-            if (deadlineMs(chunk, i) > nowMs) {
+            if (chunk.deadlineMs(i) > nowMs) {
                 continue;
             }
             boolean isDeadLetter = isAwaitingDeadLetter(chunk, i);
@@ -86,7 +70,7 @@ public final class QueueEntryDeadlines {
         return queue.delayedCount > 0 && queue.deadlines.nextMs() <= dueMs;
     }
 
-    /** Reschedules a chunk from {@link QueueChunkDeadlineHeap#pollDue} without processing it. */
+    /** Reschedules a chunk from {@link DeadlineHeap#pollDue} without processing it. */
     public static void postpone(MessageQueue queue, QueueEntryChunk chunk, long deadlineMs) {
         queue.deadlines.schedule(chunk, deadlineMs);
     }

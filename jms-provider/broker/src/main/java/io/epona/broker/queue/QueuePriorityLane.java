@@ -1,5 +1,8 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.DeadlineHeap;
+import io.epona.broker.collections.MessageNumberRanges;
+
 /**
  * The messages of one priority in one queue, ordered by number. A cursor marks the first message that was never
  * delivered. The numbers of requeued messages are noted, and those messages are delivered first, in number order.
@@ -26,7 +29,7 @@ final class QueuePriorityLane {
     private int foundIndex;
     private boolean isHidden;
     private Object owner;
-    private QueueChunkDeadlineHeap deadlines;
+    private DeadlineHeap<QueueEntryChunk> deadlines;
     private SparseChunkCompactor compactor;
     /** Null if no message of the queue has ever had a group. */
     private MessageGroupEntryListener groups;
@@ -38,7 +41,7 @@ final class QueuePriorityLane {
     private long observedNumber;
 
     /** @param owner the lane's queue, as returned by {@link MessageQueue#of} */
-    QueuePriorityLane(Object owner, QueueChunkDeadlineHeap deadlines, SparseChunkCompactor compactor) {
+    QueuePriorityLane(Object owner, DeadlineHeap<QueueEntryChunk> deadlines, SparseChunkCompactor compactor) {
         moveTo(owner, deadlines, compactor);
     }
 
@@ -56,7 +59,7 @@ final class QueuePriorityLane {
     }
 
     /** Transfers the lane to another queue during recovery. */
-    void moveTo(Object newOwner, QueueChunkDeadlineHeap newDeadlines, SparseChunkCompactor newCompactor) {
+    void moveTo(Object newOwner, DeadlineHeap<QueueEntryChunk> newDeadlines, SparseChunkCompactor newCompactor) {
         owner = newOwner;
         deadlines = newDeadlines;
         compactor = newCompactor;
@@ -352,7 +355,7 @@ final class QueuePriorityLane {
 
     /** Ensures that the chunk is scheduled no later than this entry's deadline. */
     void scheduleDeadline(QueueEntryChunk chunk, int index) {
-        deadlines.schedule(chunk, QueueEntryDeadlines.deadlineMs(chunk, index));
+        deadlines.schedule(chunk, chunk.deadlineMs(index));
     }
 
     /** Whether the cursor has already passed this entry. */

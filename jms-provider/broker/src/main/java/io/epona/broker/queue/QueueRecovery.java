@@ -91,7 +91,7 @@ public final class QueueRecovery {
         }
         QueueEntryChunk upper = chunk.split();
         lane.addChunk(at + 1, upper);
-        if (chunk.heapIndex() != QueueChunkDeadlineHeap.NOT_IN_HEAP) {
+        if (chunk.isScheduled()) {
             QueueEntryDeadlines.schedule(queue.deadlines, upper);
         }
         return number > upper.firstNumber() ? upper : chunk;

@@ -1,5 +1,6 @@
 package io.epona.broker.queue;
 
+import io.epona.broker.collections.MessageNumberRanges;
 import java.util.function.LongPredicate;
 
 /**

@@ -1,5 +1,6 @@
 package io.epona.broker.recovery;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.delivery.MessageStorage;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationPolicyResolver;
@@ -7,7 +8,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.schedule.CronScheduleRegistry;
@@ -44,7 +45,7 @@ public record BrokerState(
     public static BrokerState empty(
             BrokerCoreSettings settings,
             DestinationPolicyResolver policies,
-            QueueChunkDeadlineHeap deadlines,
+            DeadlineHeap<QueueEntryChunk> deadlines,
             Consumer<MessageQueue> onWork,
             EpochClock clock) {
         JournalEffectWriter effects = new JournalEffectWriter(settings.durability());

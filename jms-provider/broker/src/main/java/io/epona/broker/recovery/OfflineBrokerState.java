@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.destination.DestinationPolicyResolver;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -29,7 +29,7 @@ public final class OfflineBrokerState {
         return BrokerState.empty(
                 settings,
                 new DestinationPolicyResolver(settings.destinations()),
-                new QueueChunkDeadlineHeap(),
+                new DeadlineHeap<>(),
                 queue -> {},
                 () -> 0);
     }

@@ -2,9 +2,9 @@ package io.epona.broker.destination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryDeadlines;
@@ -74,13 +74,7 @@ class BacklogIndexTest {
         Run(long seed) {
             random = new Random(seed);
             DestinationRegistry destinations = new DestinationRegistry(
-                    null,
-                    each -> {},
-                    new QueueChunkDeadlineHeap(),
-                    new SparseChunkCompactor(),
-                    policies,
-                    targets,
-                    true);
+                    null, each -> {}, new DeadlineHeap<>(), new SparseChunkCompactor(), policies, targets, true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);

@@ -2,6 +2,7 @@ package io.epona.broker.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +40,7 @@ class GroupModelTest {
 
     private static final class Run {
         private final Random random;
-        private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
+        private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
         private final SparseChunkCompactor compactor;
         private final MessageQueue queue;
         private final TreeMap<Long, Place> places = new TreeMap<>();
@@ -47,7 +48,8 @@ class GroupModelTest {
         private final List<Runnable> branch = new ArrayList<>();
         private final int groupCount;
         private long lastNumber;
-        private long nowMs;
+        /** Starts late enough that no due time is {@link QueueEntryDeadlines#DEAD_LETTER_DUE_MS}. */
+        private long nowMs = 1_000;
 
         Run(long seed) {
             random = new Random(seed);

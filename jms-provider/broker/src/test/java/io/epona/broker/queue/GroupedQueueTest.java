@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,7 +16,7 @@ class GroupedQueueTest {
     private static final int PRIORITY = 4;
     private static final boolean LAST = true;
 
-    private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
+    private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
     private final MessageQueue queue =
             new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new SparseChunkCompactor());
     private long lastNumber;

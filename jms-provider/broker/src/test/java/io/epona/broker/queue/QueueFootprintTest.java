@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -30,7 +31,7 @@ class QueueFootprintTest {
     /** The queue, its consumers and their cursors. */
     private static final int FIXED_BYTES = 40 * 1024;
 
-    private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
+    private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
     private final SparseChunkCompactor compactor = new SparseChunkCompactor();
     private final MessageQueue queue =
             new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, compactor);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ class TimedQueueTest {
     private static final long ALL_DURABLE = Long.MAX_VALUE;
     private static final int PRIORITY = 4;
 
-    private final QueueChunkDeadlineHeap deadlines = new QueueChunkDeadlineHeap();
+    private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
     private final MessageQueue queue =
             new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new SparseChunkCompactor());
     private final List<Long> delivered = new ArrayList<>();
@@ -74,7 +75,7 @@ class TimedQueueTest {
         assertEquals(List.of(), deliver(10, 99));
         advanceTo(100);
         assertEquals(List.of(1L), deliver(10, 100));
-        assertEquals(QueueChunkDeadlineHeap.NEVER, deadlines.nextMs());
+        assertEquals(DeadlineHeap.NEVER, deadlines.nextMs());
         assertEquals(0, queue.delayedCount());
     }
 
@@ -179,7 +180,7 @@ class TimedQueueTest {
         deliver(2_000, 10);
         consumer.takeInFlight(1, 2_000, queue::remove);
 
-        assertEquals(QueueChunkDeadlineHeap.NEVER, deadlines.nextMs());
+        assertEquals(DeadlineHeap.NEVER, deadlines.nextMs());
     }
 
     @Test
@@ -261,7 +262,7 @@ class TimedQueueTest {
                 expected.merge(chunk, timeMs, Math::min);
             }
             long earliest =
-                    expected.values().stream().mapToLong(Long::longValue).min().orElse(QueueChunkDeadlineHeap.NEVER);
+                    expected.values().stream().mapToLong(Long::longValue).min().orElse(DeadlineHeap.NEVER);
             assertEquals(earliest, deadlines.nextMs(), "seed=" + seed + " step=" + step);
         }
     }

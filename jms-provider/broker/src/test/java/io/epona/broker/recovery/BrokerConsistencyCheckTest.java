@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.ReclaimedMessageLocks;
@@ -55,7 +55,7 @@ class BrokerConsistencyCheckTest {
         state = BrokerState.empty(
                 settings,
                 new DestinationPolicyResolver(settings.destinations()),
-                new QueueChunkDeadlineHeap(),
+                new DeadlineHeap<>(),
                 work -> {},
                 () -> 1);
         state.open(journal);

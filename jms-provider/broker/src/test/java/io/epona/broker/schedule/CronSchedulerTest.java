@@ -2,6 +2,7 @@ package io.epona.broker.schedule;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.flow.FlowControl;
@@ -10,7 +11,6 @@ import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageGroupKey;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueChunkDeadlineHeap;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
@@ -70,7 +70,7 @@ class CronSchedulerTest {
         state = BrokerState.empty(
                 settings,
                 new DestinationPolicyResolver(DestinationSettings.DEFAULT),
-                new QueueChunkDeadlineHeap(),
+                new DeadlineHeap<>(),
                 queue -> {},
                 () -> nowMs);
         BrokerRecovery recovery = new BrokerRecovery(state);

@@ -1,4 +1,4 @@
-package io.epona.broker.queue;
+package io.epona.broker.collections;
 
 import java.util.Arrays;
 
@@ -6,7 +6,7 @@ import java.util.Arrays;
  * The numbers of the messages that a cursor has to examine again, in bounded memory. Up to {@link #MAX_RANGES} ranges
  * the set is exact. Beyond that the nearest range is widened, so the cursor also examines messages in between.
  */
-final class MessageNumberRanges {
+public final class MessageNumberRanges {
     static final int MAX_RANGES = 1024;
 
     private static final int INITIAL_RANGES = 4;
@@ -17,17 +17,17 @@ final class MessageNumberRanges {
 
     private int count;
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return count == 0;
     }
 
     /** The lowest number. The set must not be empty. */
-    long first() {
+    public long first() {
         return start(count - 1);
     }
 
     /** The end of the range that starts with {@link #first}. */
-    long firstEnd() {
+    public long firstEnd() {
         return end(count - 1);
     }
 
@@ -39,7 +39,7 @@ final class MessageNumberRanges {
         return bounds[2 * range + 1];
     }
 
-    void add(long number) {
+    public void add(long number) {
         int below = rangeAtOrBelow(number);
         long gapBelow = below < count ? number - end(below) : Long.MAX_VALUE;
         long gapAbove = below > 0 ? start(below - 1) - number : Long.MAX_VALUE;
@@ -77,7 +77,7 @@ final class MessageNumberRanges {
     }
 
     /** Removes all numbers up to and including this one. */
-    void removeThrough(long number) {
+    public void removeThrough(long number) {
         while (count > 0 && firstEnd() <= number) {
             count--;
         }

@@ -1,4 +1,4 @@
-package io.epona.broker.queue;
+package io.epona.broker.collections;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,12 +1,12 @@
-package io.epona.broker.queue;
+package io.epona.broker.collections;
 
 /**
  * An open-addressing hash table from non-zero keys to fixed-width rows of longs, stored in one array. After a rebuild
  * it takes twice the size of its rows, or 1.6 times if there are many. Rows cannot be removed individually; obsolete
  * ones are dropped by a rebuild.
  */
-final class LongRowHashTable {
-    static final int NOT_FOUND = -1;
+public final class LongRowHashTable {
+    public static final int NOT_FOUND = -1;
 
     private static final int MIN_CAPACITY = 16;
     /** From this row count on, a rebuild leaves less free space. */
@@ -21,27 +21,27 @@ final class LongRowHashTable {
     private int capacity;
     private int count;
 
-    LongRowHashTable(int width) {
+    public LongRowHashTable(int width) {
         this.width = width;
     }
 
     /** Selects the rows that a rebuild keeps. */
     @FunctionalInterface
-    interface RowFilter {
+    public interface RowFilter {
         boolean matches(int row);
     }
 
     /** The number of slots, of which a fifth stay free. */
-    int capacity() {
+    public int capacity() {
         return capacity;
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
     /** The row of a key, valid until the next one is added; or {@link #NOT_FOUND}. */
-    int find(long key) {
+    public int find(long key) {
         int row = slotOf(key);
         return row != NOT_FOUND && cells[row] == key ? row : NOT_FOUND;
     }
@@ -62,12 +62,12 @@ final class LongRowHashTable {
     }
 
     /** Whether the table must be rebuilt before a row is added. */
-    boolean isFull() {
+    public boolean isFull() {
         return (count + 1) * 5L > capacity * 4L;
     }
 
     /** Adds a row of zeros for a key that is not in the table. */
-    int add(long key) {
+    public int add(long key) {
         assert !isFull() : "table is full";
         int row = slotOf(key);
         cells[row] = key;
@@ -81,7 +81,7 @@ final class LongRowHashTable {
      * @param minCapacity the minimum capacity
      * @param isKept must not look up rows by key
      */
-    void rebuild(int minCapacity, RowFilter isKept) {
+    public void rebuild(int minCapacity, RowFilter isKept) {
         int keptCount = 0;
         boolean[] kept = new boolean[capacity];
         for (int i = 0; i < capacity; i++) {
@@ -102,18 +102,18 @@ final class LongRowHashTable {
     }
 
     /** Removes all rows and releases the array. */
-    void clear() {
+    public void clear() {
         cells = EMPTY;
         capacity = 0;
         count = 0;
     }
 
     /** @param column starts at 1, because column 0 is the key */
-    long get(int row, int column) {
+    public long get(int row, int column) {
         return cells[row + column];
     }
 
-    void set(int row, int column, long value) {
+    public void set(int row, int column, long value) {
         cells[row + column] = value;
     }
 }

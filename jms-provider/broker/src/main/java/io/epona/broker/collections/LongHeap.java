@@ -1,10 +1,10 @@
-package io.epona.broker.queue;
+package io.epona.broker.collections;
 
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.Arrays;
 
 /** A binary min-heap of distinct longs. */
-final class LongHeap {
+public final class LongHeap {
     private static final int INITIAL_CAPACITY = 16;
 
     /** Created with the first value, as most heaps never have one, and released when a large heap is empty. */
@@ -13,16 +13,16 @@ final class LongHeap {
     private long[] values;
     private int size;
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return size == 0;
     }
 
-    long peek() {
+    public long peek() {
         return values[0];
     }
 
     /** Adds a value, and returns false if it was already present. */
-    boolean add(long value) {
+    public boolean add(long value) {
         if (members == null) {
             members = new LongHashSet();
             values = new long[INITIAL_CAPACITY];
@@ -46,7 +46,7 @@ final class LongHeap {
         return true;
     }
 
-    void removeFirst() {
+    public void removeFirst() {
         members.remove(values[0]);
         long last = values[--size];
         int parent = 0;

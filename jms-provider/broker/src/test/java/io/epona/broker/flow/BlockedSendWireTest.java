@@ -1,8 +1,10 @@
-package io.epona.broker;
+package io.epona.broker.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.EponaBroker;
+import io.epona.broker.WireClient;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
