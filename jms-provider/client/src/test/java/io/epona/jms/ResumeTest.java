@@ -15,6 +15,7 @@ import io.epona.protocol.wire.SendDecoder;
 import io.epona.protocol.wire.UnsubscribeDecoder;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
@@ -126,6 +127,27 @@ class ResumeTest {
         assertEquals(2, broker.starting("Send").size());
         broker.peer().sendConfirmed(1, 2);
         awaitOutcomes("m1 sent", "m2 sent");
+    }
+
+    @Test
+    void shouldNotResendANonPersistentMessageThatAnEarlierRunMayHaveDelivered() throws JMSException {
+        Session session = connection.createSession();
+        MessageProducer producer = session.createProducer(ORDERS);
+        broker.ignore(SendDecoder.TEMPLATE_ID);
+        producer.send(session.createTextMessage("m1"), listener("m1"));
+        // After this warning, the next non-persistent message has a sequence.
+        broker.peer().sendRejected(1, 0, ErrorCode.RESOURCES_EXHAUSTED);
+        connection.createSession();
+        producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+        producer.send(session.createTextMessage("m2"), listener("m2"));
+        broker.await("Send session=1 transacted=0 sequence=2");
+        broker.answer(SendDecoder.TEMPLATE_ID);
+        broker.runId = 2;
+
+        broker.cut();
+
+        awaitOutcomes("m1 sent", "m2 sent");
+        assertEquals(List.of("Send session=1 transacted=0 sequence=1"), broker.starting("Send"));
     }
 
     @Test

@@ -62,6 +62,9 @@ final class ClientSessionOpener {
         context.phase().moveTo(Phase.OPENING);
         isSessionAnswered = false;
         context.monitor().setReachable(true);
+        if (!isSameRun) {
+            sends.onBrokerRestarted();
+        }
         context.writer().write(openSession);
         consumers.reopen(isSameRun);
         acknowledgements.reopen();

@@ -238,6 +238,14 @@ public final class SendFlowControlWindow {
         offlineBufferBytes = windowBytes - log.unconfirmedBytes();
     }
 
+    /**
+     * Gives up the unconfirmed non-persistent messages that were written to an earlier run of the broker. It may have
+     * delivered them and lost their sequences, and such a message may be lost but never be delivered twice.
+     */
+    public void onBrokerRestarted() {
+        log.voidNonPersistentTo(writtenTo);
+    }
+
     public void prepareReplay() {
         toReplay = log.snapshot();
     }

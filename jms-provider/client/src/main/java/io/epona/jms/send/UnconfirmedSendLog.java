@@ -232,6 +232,21 @@ public final class UnconfirmedSendLog {
         rejections.put(commit.settledBy(), TAKEN_BY_OTHERS);
     }
 
+    /** Replaces each non-persistent message outside a transaction, up to this sequence, with an empty commit. */
+    void voidNonPersistentTo(long last) {
+        for (int left = unsettled.size(); left > 0; left--) {
+            UnconfirmedSendOrCommit sent = unsettled.remove();
+            if (sent instanceof UnconfirmedSendOrCommit.Message message
+                    && !message.isTransacted()
+                    && message.sequence() <= last
+                    && !message.piece().bytes().isPersistent()) {
+                release(sent);
+                sent = new UnconfirmedSendOrCommit.Commit(message.sequence(), 0, List.of());
+            }
+            unsettled.add(sent);
+        }
+    }
+
     /** The sequence that the next send or commit gets. */
     long nextSequence() {
         return nextSequence;

@@ -2,6 +2,8 @@ package io.epona.jms.session;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.wire.MessageDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
 
 /** An encoded message in a slice of an array; valid only during the call that it is passed to. */
 public record EncodedMessageSlice(byte[] array, int offset, int length) {
@@ -9,6 +11,13 @@ public record EncodedMessageSlice(byte[] array, int offset, int length) {
     public EncodedMessageSlice compressed() {
         byte[] compressed = MessageCompression.compress(array, offset, length);
         return compressed == null ? this : new EncodedMessageSlice(compressed, 0, compressed.length);
+    }
+
+    public boolean isPersistent() {
+        return new MessageDecoder()
+                .wrapAndApplyHeader(buffer(), offset, new MessageHeaderDecoder())
+                .flags()
+                .persistent();
     }
 
     boolean isCompressed() {
