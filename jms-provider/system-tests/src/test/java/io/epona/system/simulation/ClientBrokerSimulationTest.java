@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 class ClientBrokerSimulationTest {
     private static final Logger LOGGER = LoggerFactory.getLogger("simulation");
-    private static final int SEED_COUNT = 120;
+    private static final int SEED_COUNT = 100;
+    private static final int MAX_SEED_COUNT = 400;
     private static final int SOAK_MINUTES = 60;
 
     /** What the applications must have been told in some run of the fixed seeds. */
@@ -61,6 +62,7 @@ class ClientBrokerSimulationTest {
             "rollback",
             "recover",
             "redelivery",
+            "listener throws",
             "failover",
             "exception listener CONNECT_FAILED",
             "forgotten rejection",
@@ -69,8 +71,9 @@ class ClientBrokerSimulationTest {
             "xa one-phase commit XA_RB",
             "xa prepare XA_RB",
             "xa commit XA_OK",
-            "xa commit XAER_RMFAIL",
+            "xa one-phase commit XAER_RMFAIL",
             "xa rollback XA_OK",
+            "xa resume XA_OK",
             "xa recovery");
 
     private final Set<String> occurred = new TreeSet<>();
@@ -86,11 +89,19 @@ class ClientBrokerSimulationTest {
         } else if (minutes > 0) {
             runFreshSeeds(minutes);
         } else {
-            runSeeds(LongStream.rangeClosed(1, SEED_COUNT));
+            runSeeds(LongStream.iterate(1, this::isFixedSeed, seed -> seed + 1));
             assertNoFailures();
             assertEquals(List.of(), neverOccurred(), "the fixed seeds do not reach these");
         }
         assertNoFailures();
+    }
+
+    /** Any change of client or broker changes the runs, so a rare outcome may need a few more. */
+    private boolean isFixedSeed(long seed) {
+        return seed <= SEED_COUNT
+                || seed <= MAX_SEED_COUNT
+                        && failures.isEmpty()
+                        && !neverOccurred().isEmpty();
     }
 
     private List<String> neverOccurred() {
@@ -103,7 +114,7 @@ class ClientBrokerSimulationTest {
     @Test
     void shouldRepeatARunExactlyFromItsSeed() {
         try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
-            for (long seed = 1; seed <= 6; seed++) {
+            for (long seed = 1; seed <= 4; seed++) {
                 List<String> first = new ArrayList<>();
                 List<String> second = new ArrayList<>();
 

@@ -88,20 +88,31 @@ final class ConsumerWorker implements Worker {
 
     private void listen(RecordingSession session, MessageConsumer consumer, Reader reader) throws JMSException {
         consumer.setMessageListener(message -> {
-            try {
-                if (session.isUsable()) {
-                    process(session, reader, message);
-                } else {
-                    session.onReceived(reader, message);
-                }
-            } catch (JMSException e) {
-                workload.observer.onException("listener", source, e, false);
-                session.giveUp();
-            } catch (AssertionError | RuntimeException e) {
-                workload.scheduler.fail(e);
+            if (!onMessage(session, reader, message)) {
+                throw new IllegalStateException("simulated failure of a listener");
             }
         });
         Coroutine.await(() -> isToClose(session));
+    }
+
+    /** Returns false if the listener is to throw. */
+    private boolean onMessage(RecordingSession session, Reader reader, Message message) {
+        try {
+            if (mode.isAutomatic() && !workload.isDraining() && workload.uses(Feature.REQUEUING, 8)) {
+                session.onFailing(reader, message);
+                return false;
+            } else if (session.isUsable()) {
+                process(session, reader, message);
+            } else {
+                session.onReceived(reader, message);
+            }
+        } catch (JMSException e) {
+            workload.observer.onException("listener", source, e, false);
+            session.giveUp();
+        } catch (AssertionError | RuntimeException e) {
+            workload.scheduler.fail(e);
+        }
+        return true;
     }
 
     private void process(RecordingSession session, Reader reader, Message message) throws JMSException {

@@ -2,6 +2,7 @@ package io.epona.system.simulation;
 
 import io.epona.protocol.Protocol;
 import io.epona.system.simulation.history.Failure;
+import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.SimulatedNetwork;
 import io.epona.system.simulation.world.SimulatedSocket;
@@ -14,6 +15,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Injects a limited number of faults while calls are under way. Each ends by itself, and they may overlap. */
 final class FaultInjector {
+    private static final List<Fault> LONG_OUTAGES =
+            List.of(Fault.PARTITION, Fault.PARTITION, Fault.PAUSE_CLIENT, Fault.PAUSE_CLIENT, Fault.PAUSE_BROKER);
+    private static final int MAX_LONG_OUTAGES = 2;
+
     private final Workload workload;
     private final Scenario scenario;
     private final VirtualScheduler scheduler;
@@ -26,7 +31,7 @@ final class FaultInjector {
     private int remainingCount;
     private long endNs;
     private int lateHelloCount;
-    private boolean hasOutlastedRetention;
+    private int longOutageCount;
     private boolean isStopped;
 
     FaultInjector(Workload workload, SimulatedNetwork network, SimulatedBroker broker, List<ClientMachine> machines) {
@@ -58,8 +63,21 @@ final class FaultInjector {
     private void injectSoon(int oneIn) {
         if (remainingCount > 0 && random.nextInt(oneIn) == 0) {
             remainingCount--;
-            scheduler.after(logUniform(1_000, VirtualScheduler.ms(20)), this::inject);
+            ClientMachine machine = drawMachine();
+            scheduler.after(logUniform(1_000, VirtualScheduler.ms(20)), () -> inject(machine));
         }
+    }
+
+    /** Mostly that of the caller. */
+    private ClientMachine drawMachine() {
+        if (Thread.currentThread() instanceof Coroutine caller && random.nextInt(3) > 0) {
+            for (ClientMachine machine : machines) {
+                if (caller.isIn(machine.process())) {
+                    return machine;
+                }
+            }
+        }
+        return Scenario.oneOf(random, machines);
     }
 
     private void onConnected(SimulatedSocket socket) {
@@ -79,10 +97,6 @@ final class FaultInjector {
     private long drawDurationNs() {
         long silenceMs = 3L * scenario.heartbeatMs();
         int kind = random.nextInt(10);
-        if (kind < 3 && scenario.has(Feature.LONG_OUTAGE) && !hasOutlastedRetention) {
-            hasOutlastedRetention = true;
-            return VirtualScheduler.ms(Protocol.MIN_PRODUCER_RETENTION_MS + random.nextLong(10 * silenceMs));
-        }
         long ms =
                 switch (kind) {
                     case 0, 1, 2, 8, 9 -> logUniform(1, silenceMs);
@@ -97,19 +111,39 @@ final class FaultInjector {
     private long begin(Fault fault, long durationNs) {
         workload.observer.count(fault.name(), "durationMs=" + TimeUnit.NANOSECONDS.toMillis(durationNs));
         endNs = Math.max(endNs, scheduler.nowNs() + durationNs);
+        // Blocked applications make no calls, so a second fault during this one needs a trigger of its own.
+        scheduler.after(random.nextLong(durationNs + 1), () -> injectSoon(3));
         return durationNs;
     }
 
-    private void inject() {
-        Fault fault = Scenario.oneOf(random, kinds);
-        ClientMachine machine = Scenario.oneOf(random, machines);
+    private void inject(ClientMachine machine) {
+        if (longOutageCount < MAX_LONG_OUTAGES && !isStopped && workload.uses(Feature.LONG_OUTAGE, 4)) {
+            beginLongOutage(machine);
+        } else {
+            inject(machine, Scenario.oneOf(random, kinds), drawDurationNs());
+        }
+    }
+
+    /** Loses responses first, so that the broker has outcomes to forget which the client has not learned. */
+    private void beginLongOutage(ClientMachine machine) {
+        longOutageCount++;
+        network.socketsOf(machine.process()).forEach(socket -> socket.toClient().breakOff());
+        long durationNs = VirtualScheduler.ms(Protocol.MIN_PRODUCER_RETENTION_MS + random.nextLong(40_000) - 5_000);
+        scheduler.after(
+                random.nextLong(VirtualScheduler.ms(scenario.heartbeatMs())),
+                () -> inject(machine, Scenario.oneOf(random, LONG_OUTAGES), durationNs));
+    }
+
+    /** @param outageNs the duration if the fault is a pause or a partition */
+    private void inject(ClientMachine machine, Fault fault, long outageNs) {
         if (isStopped || !machine.process().isAlive()) {
             return;
         }
         workload.observer.trace("next fault " + fault + " machine=" + machines.indexOf(machine));
         switch (fault) {
-            case PAUSE_CLIENT -> machine.process().pause(begin(fault, drawDurationNs()));
-            case PARTITION -> machine.path().partition(begin(fault, drawDurationNs()));
+            case PAUSE_CLIENT -> machine.process().pause(begin(fault, outageNs));
+            case PARTITION -> machine.path().partition(begin(fault, outageNs));
+            case PAUSE_BROKER -> broker.pause(begin(fault, outageNs));
             case SLOW_LINK -> machine.path().slowDown(logUniform(20_000, 500_000), begin(fault, drawDurationNs()));
             case KILL_CLIENT -> kill(machine);
             case INTERRUPT -> interrupt(machine);
@@ -194,7 +228,6 @@ final class FaultInjector {
             return;
         }
         switch (fault) {
-            case PAUSE_BROKER -> broker.pause(begin(fault, drawDurationNs()));
             case SLOW_DISK -> broker.stallDisk(begin(fault, drawDurationNs()));
             case FULL_DISK -> {
                 broker.setDiskFull(true);

@@ -12,7 +12,7 @@ enum Feature {
     /** A consumer's transactions also send. */
     FORWARDING,
     LISTENERS,
-    /** Consumers roll back, recover, and close with unacknowledged messages. */
+    /** Consumers roll back, recover, throw from listeners, and close with unacknowledged messages. */
     REQUEUING,
     TOPIC,
     COMPETING_CONSUMERS,

@@ -106,7 +106,8 @@ final class RecordingSession {
         }
         boolean isBegun = begin();
         mayBeRejected |= style.target().mayReject();
-        return isBegun && producer.send(style, work);
+        boolean isSplit = isBegun && resource != null && workload.random.nextInt(6) == 0;
+        return isBegun && (!isSplit || resource.suspendAndResume(work)) && producer.send(style, work);
     }
 
     void onReceived(Reader reader, Message message) throws JMSException {
@@ -118,6 +119,15 @@ final class RecordingSession {
         if (!mode.isAutomatic()) {
             unsettled.add(new Received(message, own));
         }
+    }
+
+    /** Records a message whose listener is about to throw, so that automatic acknowledgement must redeliver it. */
+    void onFailing(Reader reader, Message message) throws JMSException {
+        Work failed = history.begin(number, true);
+        int id = MessageBodies.verifiedId(message);
+        observer.count("listener throws", "m" + id + " " + failed);
+        history.receive(failed, reader, id);
+        workload.beforeCall();
     }
 
     /** Commits or acknowledges the current work; returns whether that was confirmed. */

@@ -62,6 +62,10 @@ record Scenario(
             faults.add(oneOf(random, List.of(Fault.PAUSE_BROKER, Fault.PAUSE_CLIENT, Fault.CUT, Fault.KILL_BROKER)));
             features.removeAll(EnumSet.of(Feature.SLOW_MACHINE, Feature.CATCH_UP));
         }
+        if (features.contains(Feature.TINY_TABLES) && random.nextBoolean()) {
+            // Several rejections must be under way when a socket is lost.
+            features.addAll(EnumSet.of(Feature.ASYNC_SENDS, Feature.PERMISSIONS));
+        }
         if (features.contains(Feature.SMALL_HEAP)) {
             features.remove(Feature.LARGE_MESSAGES);
         }
@@ -159,7 +163,7 @@ record Scenario(
         String timeouts = isHealthy()
                 ? "&connectTimeoutMs=600000&requestTimeoutMs=0&sendTimeoutMs=0"
                 : "&connectTimeoutMs=" + oneOf(random, List.of(500, 5_000))
-                        + "&requestTimeoutMs=" + oneOf(random, List.of(0, 1_500, 30_000))
+                        + "&requestTimeoutMs=" + oneOf(random, List.of(0, 600, 2_000, 30_000))
                         + "&sendTimeoutMs=" + oneOf(random, List.of(500, 3_000));
         return timeouts + "&prefetchMessages=" + oneOf(random, List.of(0, 1, 5, 1_000, 1_000))
                 + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))

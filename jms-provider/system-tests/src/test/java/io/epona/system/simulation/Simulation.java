@@ -156,7 +156,8 @@ final class Simulation {
     }
 
     private void start(ClientMachine machine, String options, List<Worker> workers) {
-        String name = "machine" + machines.indexOf(machine) + ".app" + applications.size();
+        String name = (machines.contains(machine) ? "machine" + machines.indexOf(machine) : "alone") + ".app"
+                + applications.size();
         Application application = new Application(name, scenario.uri(options), workers, workload, coordinator);
         applications.add(application);
         machine.run(application);

@@ -119,6 +119,12 @@ final class XaCoordinator {
             return isStarted;
         }
 
+        /** Splits the branch into another part; returns false if it must be rolled back. */
+        boolean suspendAndResume(Work work) {
+            return run("suspend", work, () -> xa.end(xidOf(work), XAResource.TMSUSPEND)) == XAResource.XA_OK
+                    && run("resume", work, () -> xa.start(xidOf(work), XAResource.TMRESUME)) == XAResource.XA_OK;
+        }
+
         void rollBack(Work work) {
             run("end with failure", work, () -> xa.end(xidOf(work), XAResource.TMFAIL));
             undo(work);

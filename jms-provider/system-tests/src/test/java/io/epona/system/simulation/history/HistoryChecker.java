@@ -79,10 +79,9 @@ final class HistoryChecker {
                 .filter(receipt -> effects.get(receipt.work()) == Outcome.CONFIRMED)
                 .toList();
         if (message.isAtRisk) {
-            // A broker that has lost it may get it again from the sender, but never has it twice at once.
-            if (consumed.stream().map(Receipt::work).distinct().count() < consumed.size()
-                    && consumed.stream().allMatch(receipt -> receipt.work().isAtomic)) {
-                report("consumed twice", consumed.get(1));
+            // A broker that has lost a persistent message may get it again from its sender.
+            if (message.survives == Failure.NONE && consumed.size() > 1) {
+                report("non-persistent but consumed twice", consumed.get(1));
             }
         } else if (consumed.size() > 1) {
             report("consumed twice, first by " + consumed.get(0).work(), consumed.get(1));

@@ -159,6 +159,16 @@ class HistoryCheckerTest {
         assertViolations("confirmed but not stored: message=m1", "confirmed but not stored: message=m2");
     }
 
+    @Test
+    void shouldFindADuplicateOfANonPersistentMessageEvenAfterACrash() {
+        int nonPersistent = send(Outcome.UNKNOWN, Failure.NONE, QUEUE);
+        int inMemory = send(Outcome.CONFIRMED, Failure.RESTART, QUEUE);
+        history.onBrokerFailure(Failure.CRASH);
+        consume(Outcome.CONFIRMED, nonPersistent, inMemory, nonPersistent, inMemory);
+
+        assertViolations("non-persistent but consumed twice: message=m0");
+    }
+
     private int send(Outcome outcome) {
         return send(outcome, Failure.POWER_LOSS, QUEUE);
     }
