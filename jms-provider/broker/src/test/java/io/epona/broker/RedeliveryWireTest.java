@@ -1,10 +1,12 @@
 package io.epona.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
@@ -34,7 +36,12 @@ class RedeliveryWireTest {
                 .start();
     }
 
-    /** Any former client with this id expires at once. */
+    /** Ends the connection abnormally, and waits until the broker has requeued its messages. */
+    private static void lose(WireClient client) throws IOException {
+        client.disconnect(ErrorCode.PROTOCOL_VIOLATION.number());
+        assertNull(client.read());
+    }
+
     private static WireClient connect(EponaBroker broker, long id) throws IOException {
         WireClient client = new WireClient(broker.port()).hello(id, false, "");
         client.openSession(1, id).read(SessionOpenedDecoder.TEMPLATE_ID);
@@ -73,9 +80,11 @@ class RedeliveryWireTest {
             send(broker, 3);
             try (WireClient first = consume(broker, "orders", 2)) {
                 assertEquals(List.of("m1:1", "m2:1"), deliveries(first, 2));
+                lose(first);
             }
             try (WireClient second = consume(broker, "orders", 1)) {
                 assertEquals(List.of("m1:2"), deliveries(second, 1));
+                lose(second);
             }
             try (WireClient third = consume(broker, "orders", 1)) {
                 assertEquals(List.of("m1:3"), deliveries(third, 1));
@@ -97,13 +106,16 @@ class RedeliveryWireTest {
             send(broker, 3);
             try (WireClient first = consume(broker, "orders", 3)) {
                 assertEquals(List.of("m1:1", "m2:1", "m3:1"), deliveries(first, 3));
+                lose(first);
             }
             try (WireClient second = consume(broker, "orders", 3)) {
                 assertEquals(List.of("m1:2", "m2:2", "m3:2"), deliveries(second, 3));
+                lose(second);
             }
             try (WireClient third = consume(broker, "orders", 3)) {
                 assertEquals(
                         List.of("m2:2", "m3:2"), deliveries(third, 2), "seen or not, they were not what killed it");
+                lose(third);
             }
             try (WireClient fourth = consume(broker, "DEAD.orders", 3)) {
                 assertEquals(List.of("m1:1", "m2:1"), deliveries(fourth, 2), "one for each loss");
