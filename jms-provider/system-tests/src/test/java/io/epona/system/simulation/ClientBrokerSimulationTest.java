@@ -157,6 +157,7 @@ class ClientBrokerSimulationTest {
     }
 
     private void run(long seed, SimulationLog log, Consumer<String> trace) {
+        log.setHealthy(Scenario.isHealthy(seed));
         try {
             new Simulation(seed, trace, occurred).run();
         } catch (RuntimeException | AssertionError e) {

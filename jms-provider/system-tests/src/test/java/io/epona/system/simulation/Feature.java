@@ -27,7 +27,7 @@ enum Feature {
     LONG_OUTAGE,
     CLUSTER,
     SHARED_SOCKETS,
-    /** One machine's link is always slow. Only in a scenario without faults. */
+    /** The link of the consumers' machine is always slow. Only in a scenario without faults. */
     SLOW_MACHINE,
     /** A subscriber works off a backlog while another topic of its subscription is busy. Only without faults. */
     CATCH_UP

@@ -50,7 +50,7 @@ record Scenario(
             features.removeAll(EnumSet.of(Feature.LARGE_MESSAGES, Feature.SMALL_HEAP, Feature.LONG_OUTAGE));
         }
         Durability durability = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;
-        if (seed % HEALTHY_ONE_IN == 0) {
+        if (isHealthy(seed)) {
             faults.clear();
             features.removeAll(
                     EnumSet.of(Feature.BLOCKING_QUEUE, Feature.SMALL_HEAP, Feature.TINY_TABLES, Feature.LONG_OUTAGE));
@@ -84,6 +84,10 @@ record Scenario(
                 hasLongOutage ? 1_000 : oneOf(random, List.of(300, 1_000)),
                 oneOf(random, List.of(500, 5_000)),
                 hasLongOutage ? 0 : oneOf(random, List.of(0, 4_000, 20_000)));
+    }
+
+    static boolean isHealthy(long seed) {
+        return seed % HEALTHY_ONE_IN == 0;
     }
 
     private static <E extends Enum<E>> Set<E> subset(Class<E> type, Random random, int oneIn) {

@@ -134,7 +134,11 @@ final class Simulation {
         Collections.shuffle(workers, random);
         while (!workers.isEmpty()) {
             List<Worker> group = workers.subList(0, Math.min(workers.size(), 1 + random.nextInt(3)));
-            start(Scenario.oneOf(random, machines), scenario.drawOptions(random), List.copyOf(group));
+            boolean isSlow = scenario.has(Feature.SLOW_MACHINE) && !producers.containsAll(group);
+            start(
+                    isSlow ? machines.get(0) : Scenario.oneOf(random, machines),
+                    scenario.drawOptions(random),
+                    List.copyOf(group));
             group.clear();
         }
         if (scenario.isHealthy()) {

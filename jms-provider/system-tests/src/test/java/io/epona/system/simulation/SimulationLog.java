@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.epona.journal.SimulatedCrash;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,6 +23,7 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoClo
     private final Level formerLevel = logger.getLevel();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final Consumer<String> lines;
+    private volatile boolean isHealthy;
 
     SimulationLog(Level level, Consumer<String> lines) {
         this.lines = lines;
@@ -40,7 +42,14 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoClo
         boolean isError = event.getLevel() == Level.ERROR || line.contains("request failed:");
         if (isError && !cause.contains(SimulatedCrash.class.getName())) {
             errors.add(line);
+        } else if (isHealthy && line.contains(ErrorCode.PEER_SILENT.label())) {
+            errors.add("heartbeat timeout without a fault: " + line);
         }
+    }
+
+    /** In a healthy scenario, a heartbeat timeout is an error too. Call before each run. */
+    void setHealthy(boolean isNextRunHealthy) {
+        isHealthy = isNextRunHealthy;
     }
 
     /** Returns and forgets the errors that have been logged. */
