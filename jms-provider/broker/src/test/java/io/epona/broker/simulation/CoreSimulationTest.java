@@ -46,9 +46,11 @@ class CoreSimulationTest {
 
     /**
      * The parts of a message, and the rejection of claimed deliveries, which {@code ResumeSimulationTest} and others
-     * cover.
+     * cover. Fragments end in the transport and never reach the core; {@code ClientBrokerSimulationTest} and {@code
+     * FragmentTest} cover them.
      */
-    private static final Set<String> NOT_ON_THE_WIRE = Set.of("Message", "Values", "HeldRefused");
+    private static final Set<String> NOT_ON_THE_WIRE =
+            Set.of("Message", "Values", "HeldRefused", "Fragment", "FragmentsGranted", "FragmentsReceived");
 
     private final WireCoverage coverage = new WireCoverage();
     private final ModelTestRunner check = new ModelTestRunner(
