@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
@@ -179,7 +180,7 @@ final class PeerRequestServer implements AutoCloseable {
     }
 
     private void give(Socket caller, DataOutputStream out) throws IOException {
-        ResyncPinnedFiles pinned = node.pin();
+        ResyncPinnedFiles pinned = read(node::pin);
         LOGGER.info("another node gets the files of this one: address={}", caller.getInetAddress());
         boolean isWhole = false;
         try {
@@ -188,7 +189,7 @@ final class PeerRequestServer implements AutoCloseable {
             for (ResyncedNodeFile file : pinned.files()) {
                 out.writeUTF(file.name());
                 out.writeLong(file.length());
-                try (InputStream content = file.source().open()) {
+                try (InputStream content = read(file.source()::open)) {
                     copy(content, caller, out, file.length());
                 }
             }
@@ -198,12 +199,27 @@ final class PeerRequestServer implements AutoCloseable {
         out.writeBoolean(isWhole);
     }
 
+    private interface FileRead<T> {
+        T get() throws IOException;
+    }
+
+    /** The caller asks for a scrub if its copy is damaged, but cannot tell unreadable files from a lost connection. */
+    private <T> T read(FileRead<T> step) throws IOException {
+        try {
+            return step.get();
+        } catch (IOException | NodeResyncRequiredException e) {
+            LOGGER.warn("files for another node cannot be read, and are scrubbed: cause={}", e.getMessage());
+            node.scrub();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     /** A file that ends early reads as if zeros followed. */
     private void copy(InputStream from, Socket caller, DataOutputStream to, long length) throws IOException {
         byte[] chunk = new byte[CHUNK];
         for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
             int wanted = (int) Math.min(left, CHUNK);
-            Arrays.fill(chunk, from.readNBytes(chunk, 0, wanted), wanted, (byte) 0);
+            Arrays.fill(chunk, read(() -> from.readNBytes(chunk, 0, wanted)), wanted, (byte) 0);
             // A write has no timeout, and a caller that stops reading would keep the files pinned.
             CompletableFuture<Void> written = new CompletableFuture<>();
             written.orTimeout(STALL_LIMIT_S, TimeUnit.SECONDS).exceptionally(stalled -> {

@@ -2,6 +2,7 @@ package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.timing.DurationHistogram;
+import java.util.function.LongConsumer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -102,6 +103,15 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         throw new IllegalArgumentException("journal has no files: position=" + position);
     }
 
+    /**
+     * Sets the listener that learns of each damaged record that any reader meets: {@link #read}, a cursor, or {@link
+     * #records}. It is called on the reader's thread, before the reader throws, and must not use the journal. For another
+     * thread than the owner a dropped segment looks damaged too, so the owner confirms with a {@link #fileCursor}.
+     */
+    default void onDamage(LongConsumer listener) {
+        // A journal without files has no damage.
+    }
+
     /** Whether other nodes keep replicas of the records. */
     default boolean isReplicated() {
         return false;
@@ -150,6 +160,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      * @param limit no record at or beyond it is returned; at most {@link #appendPosition()}
      */
     JournalCursor cursor(long position, long limit);
+
+    /** Like {@link #cursor}, but reads what has been written from the files, even if it is still in memory. */
+    default JournalCursor fileCursor(long position, long limit) {
+        return cursor(position, limit);
+    }
 
     /**
      * Whether the disk has no space for another segment, so that the owner should accept no new messages. Appends still

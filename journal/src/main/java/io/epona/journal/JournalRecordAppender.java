@@ -53,6 +53,12 @@ final class JournalRecordAppender {
     }
 
     MutableDirectBuffer claim(int type, int version, int length, long durablePosition) {
+        checkRange("type", type, 1, JournalRecordFormat.MAX_TYPE);
+        checkRange("version", version, 0, JournalRecordFormat.MAX_VERSION);
+        checkRange("length", length, 0, JournalRecordFormat.MAX_BODY_LENGTH);
+        if (isClaimed()) {
+            throw new IllegalStateException("a record is claimed already: position=" + appendPosition);
+        }
         if (completePosition == batchPosition && appendPosition == completePosition) {
             startBatch(durablePosition);
         }
@@ -61,6 +67,13 @@ final class JournalRecordAppender {
         start(type, version, length);
         claimedLength = recordLength;
         return buffer.view();
+    }
+
+    private static void checkRange(String name, int value, int minimum, int maximum) {
+        if (value < minimum || value > maximum) {
+            throw new IllegalArgumentException("argument is out of range: name=" + name + " value=" + value + " range="
+                    + minimum + ".." + maximum);
+        }
     }
 
     private void startBatch(long durablePosition) {
@@ -117,6 +130,9 @@ final class JournalRecordAppender {
     }
 
     long commit(boolean endsGroup) {
+        if (!isClaimed()) {
+            throw new IllegalStateException("no record is claimed: position=" + appendPosition);
+        }
         long position = appendPosition;
         if (endsGroup) {
             JournalRecordFormat.putEndsGroup(buffer.view(), claimOffset - JournalRecordFormat.HEADER_LENGTH);

@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
@@ -17,6 +18,7 @@ final class JournalRecordReader {
     private final JournalSegmentCatalog catalog;
     private final SegmentBlockCache cache;
     private final JournalRecordChecksum checksum;
+    private final JournalDamageMonitor damage;
     private final NioBuffer assembled = new NioBuffer();
     private ByteBuffer assembledBytes;
 
@@ -25,7 +27,8 @@ final class JournalRecordReader {
     private DirectBuffer lastBuffer;
     private int lastOffset;
 
-    JournalRecordReader(JournalSegmentCatalog catalog, int cacheLength, long journalId) {
+    JournalRecordReader(JournalSegmentCatalog catalog, int cacheLength, long journalId, JournalDamageMonitor damage) {
+        this.damage = damage;
         this.catalog = catalog;
         cache = new SegmentBlockCache(catalog, cacheLength);
         checksum = new JournalRecordChecksum(journalId);
@@ -108,8 +111,10 @@ final class JournalRecordReader {
             SegmentBlockCache.Block block = cache.get(segment, at, durablePosition);
             int count = Math.min(length - done, block.available(at));
             if (count == 0) {
-                throw JournalFailedException.damage("segment ends within a record: segment="
-                        + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position);
+                throw damaged(
+                        position,
+                        "segment ends within a record: segment=" + SegmentHeader.fileName(catalog.base(segment))
+                                + " position=" + position);
             }
             assembled.putBytes(done, block.view(), block.offset(at), count);
             done += count;
@@ -123,8 +128,10 @@ final class JournalRecordReader {
                 || bodyLength < 0
                 || bodyLength > JournalRecordFormat.MAX_BODY_LENGTH
                 || position + JournalRecordFormat.recordLength(bodyLength) > end) {
-            throw JournalFailedException.damage("no record starts at this position: segment="
-                    + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position);
+            throw damaged(
+                    position,
+                    "no record starts at this position: segment=" + SegmentHeader.fileName(catalog.base(segment))
+                            + " position=" + position);
         }
         return JournalRecordFormat.recordLength(bodyLength);
     }
@@ -135,9 +142,16 @@ final class JournalRecordReader {
         int actual = checksum.compute(bytes, offset, length, position);
         bytes.clear();
         if (expected != actual) {
-            throw JournalFailedException.damage("checksum of a record does not match: segment="
-                    + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position + " expected="
-                    + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
+            throw damaged(
+                    position,
+                    "checksum of a record does not match: segment="
+                            + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position + " expected="
+                            + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
         }
+    }
+
+    private JournalFailedException damaged(long position, String description) {
+        damage.onDamaged(position, description);
+        return JournalFailedException.damage(description);
     }
 }

@@ -2,6 +2,7 @@ package io.epona.journal;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -76,11 +77,19 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         private final long journalId;
         private final JournalSegment segment;
         private final long end;
+        private final JournalDamageMonitor damage;
         private long position;
         private JournalRecordScanner scanner;
         private DiskFile file;
 
-        SegmentRecords(StorageDirectory disk, long journalId, JournalSegment segment, long firstRecord, long end) {
+        SegmentRecords(
+                StorageDirectory disk,
+                long journalId,
+                JournalSegment segment,
+                long firstRecord,
+                long end,
+                JournalDamageMonitor damage) {
+            this.damage = damage;
             this.disk = disk;
             this.journalId = journalId;
             this.segment = segment;
@@ -118,6 +127,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
             while (position < end) {
                 int length = scanner.find(position, end);
                 if (length == 0) {
+                    damage.onSuspect(position);
                     throw new IOException("segment was dropped or is damaged: segment=" + segment.file() + " position="
                             + position + " reason=" + scanner.reason());
                 }
@@ -128,6 +138,19 @@ public record JournalSegment(String file, long basePosition, int length, long cr
                 }
             }
             return false;
+        }
+
+        /** Reads the remaining records up to any damage, so that the journal learns of it, and closes the file. Blocks. */
+        public boolean verify() {
+            try (SegmentRecords records = this) {
+                JournalRecordView view = new JournalRecordView();
+                while (records.next(view)) {
+                    continue;
+                }
+                return true;
+            } catch (IOException e) {
+                return false;
+            }
         }
 
         /**
@@ -141,6 +164,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
                 raw.read(from - segment.basePosition(), destination);
             }
             if (destination.hasRemaining()) {
+                verify();
                 throw new IOException("segment file is truncated: segment=" + segment.file());
             }
         }

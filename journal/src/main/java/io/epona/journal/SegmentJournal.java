@@ -4,6 +4,7 @@ import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -44,6 +47,7 @@ public final class SegmentJournal implements Journal {
     private final Closeable lock;
     private final JournalThreading scheduling;
     private final Queue<BackgroundCheckpointWriter.Chunk> checkpointChunks = new ConcurrentLinkedQueue<>();
+    private final JournalDamageMonitor damage = new JournalDamageMonitor();
     private BackgroundCheckpointWriter checkpoint;
     private boolean isClosed;
 
@@ -69,7 +73,7 @@ public final class SegmentJournal implements Journal {
                         segment.previousEnd(),
                         segment.createdMs()));
         appender = new JournalRecordAppender(config, hotTail, catalog, log.endPosition());
-        reader = new JournalRecordReader(catalog, config.readCacheLength(), journalId);
+        reader = new JournalRecordReader(catalog, config.readCacheLength(), journalId, damage);
         syncLatencyNs = new FsyncLatencyProbe(disk).run(config.level());
         pipeline = new SegmentFileMaintenanceThread(disk, config, log, scheduling);
         writer = new JournalWriter(config, log, pipeline, hotTail.newest(), listener, scheduling);
@@ -129,20 +133,7 @@ public final class SegmentJournal implements Journal {
     @Override
     public MutableDirectBuffer claim(int type, int version, int length) {
         checkUsable();
-        checkRange("type", type, 1, JournalRecordFormat.MAX_TYPE);
-        checkRange("version", version, 0, JournalRecordFormat.MAX_VERSION);
-        checkRange("length", length, 0, maxRecordLength());
-        if (appender.isClaimed()) {
-            throw new IllegalStateException("a record is claimed already: position=" + appender.appendPosition());
-        }
         return appender.claim(type, version, length, writer.durablePosition());
-    }
-
-    private static void checkRange(String name, int value, int minimum, int maximum) {
-        if (value < minimum || value > maximum) {
-            throw new IllegalArgumentException("argument is out of range: name=" + name + " value=" + value + " range="
-                    + minimum + ".." + maximum);
-        }
     }
 
     private void checkUsable() {
@@ -166,9 +157,6 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public long commit(boolean endsGroup) {
-        if (!appender.isClaimed()) {
-            throw new IllegalStateException("no record is claimed: position=" + appender.appendPosition());
-        }
         return appender.commit(endsGroup);
     }
 
@@ -318,7 +306,7 @@ public final class SegmentJournal implements Journal {
         long first = catalog.firstRecord(index);
         boolean isNewest = index == catalog.count() - 1;
         long end = isNewest ? Math.max(first, syncedPosition()) : catalog.recordEnd(index);
-        return new SegmentRecords(disk, journalId, segment, first, end);
+        return new SegmentRecords(disk, journalId, segment, first, end, damage);
     }
 
     @Override
@@ -348,12 +336,37 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public JournalCursor cursor(long position, long limit) {
+        return cursor(position, limit, hotTail::find);
+    }
+
+    @Override
+    public JournalCursor fileCursor(long position, long limit) {
+        return cursor(position, limit, at -> at < writer.durablePosition() ? null : hotTail.find(at));
+    }
+
+    private JournalCursor cursor(long position, long limit, LongFunction<JournalWriteBuffer> inMemory) {
         if (position < oldestPosition() || limit > appendPosition()) {
             throw new IllegalArgumentException("range is outside the log: position=" + position + " limit=" + limit
                     + " oldestPosition=" + oldestPosition() + " appendPosition=" + appendPosition());
         }
         return new SegmentJournalCursor(
-                catalog, hotTail, new JournalRecordChecksum(journalId), writer::durablePosition, position, limit);
+                catalog,
+                inMemory,
+                new JournalRecordChecksum(journalId),
+                writer::durablePosition,
+                damage,
+                position,
+                limit);
+    }
+
+    @Override
+    public void onDamage(LongConsumer listener) {
+        damage.listen(listener);
+    }
+
+    /** Describes the first damage that the owner has read; null if there has been none. */
+    public String firstDamage() {
+        return damage.firstDamage();
     }
 
     @Override

@@ -1,16 +1,17 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
-import io.epona.journal.segment.JournalTailCache;
 import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SlidingFileWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** Iterates over a log, reading from the in-memory tail where possible and otherwise from the files in large blocks. */
@@ -18,9 +19,10 @@ final class SegmentJournalCursor implements JournalCursor {
     private static final int WINDOW_LENGTH = 256 * 1024;
 
     private final JournalSegmentCatalog catalog;
-    private final JournalTailCache hotTail;
+    private final LongFunction<JournalWriteBuffer> inMemory;
     private final JournalRecordChecksum checksum;
     private final LongSupplier durablePosition;
+    private final JournalDamageMonitor damage;
     private final long limit;
     private final NioBuffer view = new NioBuffer();
 
@@ -31,16 +33,21 @@ final class SegmentJournalCursor implements JournalCursor {
     private long windowEnd;
     private long position;
 
-    /** @param durablePosition the limit for reads from files; later records are in memory */
+    /**
+     * @param inMemory finds the buffer of a record; null to read it from its file
+     * @param durablePosition the limit for reads from files; later records are in memory
+     */
     SegmentJournalCursor(
             JournalSegmentCatalog catalog,
-            JournalTailCache hotTail,
+            LongFunction<JournalWriteBuffer> inMemory,
             JournalRecordChecksum checksum,
             LongSupplier durablePosition,
+            JournalDamageMonitor damage,
             long position,
             long limit) {
         this.catalog = catalog;
-        this.hotTail = hotTail;
+        this.inMemory = inMemory;
+        this.damage = damage;
         this.checksum = checksum;
         this.durablePosition = durablePosition;
         this.position = position;
@@ -60,7 +67,7 @@ final class SegmentJournalCursor implements JournalCursor {
             if (segment < 0) {
                 return false;
             }
-            JournalWriteBuffer buffer = hotTail.find(position);
+            JournalWriteBuffer buffer = inMemory.apply(position);
             if (buffer != null) {
                 record.point(buffer.view(), buffer.offset(position), position);
             } else {
@@ -151,7 +158,7 @@ final class SegmentJournalCursor implements JournalCursor {
 
     private void require(int segment, int length) throws IOException {
         if (!load(segment, length)) {
-            throw JournalFailedException.damage("segment ends within a record: " + place(segment));
+            throw damaged("segment ends within a record: " + place(segment));
         }
     }
 
@@ -177,7 +184,7 @@ final class SegmentJournalCursor implements JournalCursor {
     private int checkedBodyLength(int segment) {
         int bodyLength = JournalRecordFormat.bodyLength(view, index());
         if (JournalRecordFormat.type(view, index()) == 0 || !fits(bodyLength, catalog.recordEnd(segment))) {
-            throw JournalFailedException.damage("no record starts at this position: " + place(segment));
+            throw damaged("no record starts at this position: " + place(segment));
         }
         return bodyLength;
     }
@@ -186,9 +193,14 @@ final class SegmentJournalCursor implements JournalCursor {
         int expected = storedChecksum();
         int actual = computedChecksum(length);
         if (expected != actual) {
-            throw JournalFailedException.damage("checksum of a record does not match: " + place(segment) + " expected="
+            throw damaged("checksum of a record does not match: " + place(segment) + " expected="
                     + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
         }
+    }
+
+    private JournalFailedException damaged(String description) {
+        damage.onDamaged(position, description);
+        return JournalFailedException.damage(description);
     }
 
     private String place(int segment) {

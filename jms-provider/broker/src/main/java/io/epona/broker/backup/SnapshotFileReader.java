@@ -35,6 +35,10 @@ final class SnapshotFileReader {
         } else {
             content = new byte[Math.min(length, BackupRange.MAX_CHUNK_LENGTH)];
             records.readRaw(range.position(), ByteBuffer.wrap(content));
+            if (content.length > 0 && range.position() + content.length == recordsEnd) {
+                // Only the client would notice damage in the raw bytes, and it cannot start the repair.
+                records.verify();
+            }
         }
         return new BackupChunk(recordsEnd, segment.basePosition() + segment.length(), content);
     }
@@ -50,7 +54,10 @@ final class SnapshotFileReader {
                 digest.update(block.flip());
             }
             known = new Digest(position, length, digest.digest());
-            digests.put(base, known);
+            // A digest of damaged bytes is not kept, so that the damage is reported by each run that it fails.
+            if (records.verify()) {
+                digests.put(base, known);
+            }
         }
         return known.value();
     }

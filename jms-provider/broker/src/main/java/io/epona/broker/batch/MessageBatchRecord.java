@@ -4,6 +4,7 @@ import io.epona.broker.effects.MessageBatchDecoder;
 import io.epona.broker.effects.MessageBatchDecoder.EntriesDecoder;
 import io.epona.broker.effects.MessageBatchDecoder.TargetsDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -20,6 +21,9 @@ public final class MessageBatchRecord {
 
     /** Exceeds the body of any batch record: the messages, their entries, and 65,534 targets. */
     public static final int MAX_LENGTH = 320 * 1024;
+
+    /** A header for 50 targets. The search for a wrong byte takes quadratic time, on the event loop. */
+    private static final int MAX_CORRECTED_LENGTH = 256;
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int TARGET_LENGTH = TargetsDecoder.sbeBlockLength();
@@ -48,15 +52,52 @@ public final class MessageBatchRecord {
         return this;
     }
 
-    /** Whether the body of a damaged record of any type begins with the intact header of a batch, and may be wrapped. */
-    public static boolean hasIntactHeader(DirectBuffer buffer, int offset, int length) {
+    /**
+     * Returns a copy of the body of a damaged record of any type, if it is a batch that may be wrapped; otherwise null. If a
+     * single byte of the shared fields is wrong, their checksum finds the right value.
+     */
+    public static DirectBuffer salvage(DirectBuffer buffer, int offset, int length) {
+        boolean isIntact = hasIntactHeader(buffer, offset, length, length);
+        if (!isIntact && !mayBeBatch(buffer, offset, length)) {
+            return null;
+        }
+        byte[] bytes = new byte[Math.min(length, MAX_LENGTH)];
+        buffer.getBytes(offset, bytes);
+        NioBuffer copy = new NioBuffer();
+        copy.wrap(bytes);
+        return isIntact || correctHeader(copy) ? copy : null;
+    }
+
+    private static boolean mayBeBatch(DirectBuffer buffer, int offset, int length) {
+        return length >= MessageHeaderDecoder.ENCODED_LENGTH + TARGETS_OFFSET
+                && new MessageHeaderDecoder().wrap(buffer, offset).templateId() == TYPE;
+    }
+
+    private static boolean correctHeader(NioBuffer body) {
+        int block = MessageHeaderDecoder.ENCODED_LENGTH;
+        int end = Math.min(entriesOffset(body, block), Math.min(body.capacity(), MAX_CORRECTED_LENGTH));
+        for (int at = block; at < end; at++) {
+            byte found = body.getByte(at);
+            for (int error = 1; error <= 0xFF; error++) {
+                body.putByte(at, (byte) (found ^ error));
+                if (hasIntactHeader(body, 0, body.capacity(), MAX_CORRECTED_LENGTH)) {
+                    return true;
+                }
+            }
+            body.putByte(at, found);
+        }
+        return false;
+    }
+
+    private static boolean hasIntactHeader(DirectBuffer buffer, int offset, int length, int maxHeaderLength) {
         int block = offset + MessageHeaderDecoder.ENCODED_LENGTH;
-        if (block + TARGETS_OFFSET > offset + length || entriesOffset(buffer, block) > offset + length) {
+        int limit = offset + Math.min(length, maxHeaderLength);
+        if (block + TARGETS_OFFSET > limit || entriesOffset(buffer, block) > limit) {
             return false;
         }
         int entries = entriesOffset(buffer, block);
         int checked = block + MessageBatchDecoder.numberEncodingOffset();
-        return entries + countBefore(buffer, entries) * ENTRY_LENGTH <= offset + length
+        return entries + countBefore(buffer, entries) * ENTRY_LENGTH <= offset + Math.min(length, MAX_LENGTH)
                 && buffer.getInt(block + MessageBatchDecoder.headerChecksumEncodingOffset(), ORDER)
                         == MessageChecksum.of(buffer, checked, entries - checked);
     }

@@ -88,6 +88,7 @@ final class HistoryRunScanner {
 
     private void requireIntact() {
         if (!messages.message().isIntact()) {
+            log.reportDamage(run.position());
             throw JournalFailedException.damage(
                     "checksum of a retained message does not match: position=" + run.position());
         }
@@ -128,9 +129,6 @@ final class HistoryRunScanner {
             journal.read(next.position(), record);
         } catch (JournalFailedException e) {
             number = next.last();
-            if (e.isDamage()) {
-                log.reportDamage(next.position());
-            }
             throw e;
         }
         run = next;

@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
  */
 public final class QueuedMessageReader {
     /** The most that a record adds to its message: 14 bytes for each of 65,534 queues, and the fixed fields. */
-    private static final int MAX_RECORD_OVERHEAD = 1024 * 1024;
+    public static final int MAX_RECORD_OVERHEAD = 1024 * 1024;
     /** A generous estimate of what precedes the message in a record for a few queues. */
     private static final int USUAL_RECORD_OVERHEAD = 256;
 
@@ -103,16 +103,9 @@ public final class QueuedMessageReader {
         if (!stored.readDamaged(journal, position) || !stored.seek(number)) {
             return false;
         }
-        damage.report(position);
         isPersistent = true;
         pointAt(stored.stored());
         return true;
-    }
-
-    /** Returns a copy of a message that shares a damaged batch record with others but is unharmed itself; otherwise null. */
-    public StoredMessage rescue(QueueEntryChunk chunk, int index) {
-        long at = chunk.position(index);
-        return at >= 0 && stored.readDamaged(journal, at) && stored.seek(chunk.number(index)) ? stored.stored() : null;
     }
 
     /**
@@ -149,19 +142,22 @@ public final class QueuedMessageReader {
 
     /** Quarantines the bytes of a corrupt message of a large transaction, which no queue will refer to. */
     public void quarantinePending(QueueEntryChunk chunk, int index) {
-        damage.report(new PendingCorruptionReports.Orphan(chunk.position(index), salvage(chunk, index)));
+        byte[] message = salvage(chunk, index);
+        damage.report(new PendingCorruptionReports.Orphan(
+                chunk.position(index), message == null ? rawRecord(chunk, index, 0) : message));
     }
 
-    /** Returns a message's bytes without verification, or its whole record if the message cannot be located in it. */
+    /** Returns a message's bytes without verification, or null if it cannot be located in its record. */
     public byte[] salvage(QueueEntryChunk chunk, int index) {
         if (find(chunk, index)) {
             return current().bytes();
         }
-        if (stored.readDamaged(journal, position) && stored.seekUnverified(number)) {
-            return stored.stored().bytes();
+        int messageLength = chunk.length(index);
+        if (stored.readDamaged(journal, position)) {
+            boolean isLocated = stored.seekUnverified(number) && stored.length() == messageLength;
+            return isLocated ? stored.stored().bytes() : null;
         }
         // The message is the last part of the record body, after its length field.
-        int messageLength = chunk.length(index);
         content.wrap(Arrays.copyOf(
                 journal.readUnchecked(position, JournalRecordFormat.HEADER_LENGTH), JournalRecordFormat.HEADER_LENGTH));
         long start =
@@ -173,7 +169,13 @@ public final class QueuedMessageReader {
                 return Arrays.copyOfRange(bytes, (int) start, bytes.length);
             }
         }
-        return journal.readUnchecked(position, messageLength + USUAL_RECORD_OVERHEAD);
+        return null;
+    }
+
+    /** Returns the bytes from the start of an entry's record: this many, and at least what a record of only that message has. */
+    public byte[] rawRecord(QueueEntryChunk chunk, int index, int recordLength) {
+        return journal.readUnchecked(
+                chunk.position(index), Math.max(recordLength, chunk.length(index) + USUAL_RECORD_OVERHEAD));
     }
 
     StoredMessage current() {

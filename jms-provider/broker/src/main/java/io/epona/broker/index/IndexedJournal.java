@@ -91,7 +91,7 @@ public final class IndexedJournal implements Closeable {
         return journal;
     }
 
-    /** Sets the listener that receives the positions at which scans find damage. */
+    /** Sets the listener that receives the positions of intact records with damaged messages; the journal reports other damage. */
     public void onDamage(LongConsumer listener) {
         onDamage = listener;
     }

@@ -102,7 +102,6 @@ public final class IndexedJournalScan {
             cursor = journal.cursor(matches.positions()[next], limit);
         }
         damagedPosition = cursor.position();
-        onDamage.accept(damagedPosition);
         cursor.skipDamage();
         position = Math.min(cursor.position(), limit);
     }

@@ -8,6 +8,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.segment.JournalRecordFormat;
 import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
 
 /** Presents a damaged batch record as one record per message, so that only the damaged messages are lost. */
 public final class DamagedBatchSplitter {
@@ -16,28 +17,25 @@ public final class DamagedBatchSplitter {
     /**
      * Passes on each message of a damaged record as a complete group at that record's position.
      *
-     * @return false, having done nothing, unless the record is a batch with an intact header and not part of a transaction
+     * @return false, having done nothing, unless the record is a batch with a usable header and not part of a transaction
      */
     public static boolean split(
             JournalRecordView damaged, Consumer<JournalRecordView> onUnharmed, Consumer<JournalRecordView> onLost) {
-        if (!MessageBatchRecord.hasIntactHeader(damaged.buffer(), damaged.offset(), damaged.length())) {
+        DirectBuffer body = MessageBatchRecord.salvage(damaged.buffer(), damaged.offset(), damaged.length());
+        if (body == null) {
             return false;
         }
-        MessageBatchRecord batch = new MessageBatchRecord().wrap(damaged.buffer(), damaged.offset());
+        MessageBatchRecord batch = new MessageBatchRecord().wrap(body, 0);
         MessageBatchHeader header = batch.header();
         if (header.sequence() == 0 && !header.isRelocated()) {
             return false;
         }
-        int limit = damaged.offset() + damaged.length();
+        int limit = body.capacity();
         MessageBatchRecordBuilder single = new MessageBatchRecordBuilder();
         for (int i = 0; i < batch.count(); i++) {
             single.clear();
             boolean isReadable = batch.isInBounds(i, limit) && single.hasRoomFor(batch.length(i));
-            single.add(
-                    damaged.buffer(),
-                    isReadable ? batch.offset(i) : damaged.offset(),
-                    isReadable ? batch.length(i) : 0,
-                    batch.checksum(i));
+            single.add(body, isReadable ? batch.offset(i) : 0, isReadable ? batch.length(i) : 0, batch.checksum(i));
             (batch.isIntact(i, limit) ? onUnharmed : onLost).accept(recordOf(header.from(i), single, damaged));
         }
         return true;

@@ -15,10 +15,10 @@ final class DamagedJournalRanges {
     private final Journal journal;
     private final PendingCorruptionReports reports;
     private final Runnable onNew;
-    private final TreeMap<Long, Range> byStart = new TreeMap<>();
+    private final TreeMap<Long, Long> endByStart = new TreeMap<>();
 
-    /** @param isOfDisk whether the bytes changed after they were written rather than before */
-    record Range(long end, boolean isOfDisk) {}
+    /** The damaged records that queues refer to, and whether the quarantine has their raw bytes. */
+    private final TreeMap<Long, Boolean> records = new TreeMap<>();
 
     DamagedJournalRanges(Journal journal, PendingCorruptionReports reports, Runnable onNew) {
         this.journal = journal;
@@ -26,25 +26,45 @@ final class DamagedJournalRanges {
         this.onNew = onNew;
     }
 
-    /** The known range that contains a position, or null. */
-    Range at(long position) {
-        Map.Entry<Long, Range> before = byStart.floorEntry(position);
-        return before != null && position < before.getValue().end() ? before.getValue() : null;
+    /** Whether a position lies in a known range. */
+    boolean contains(long position) {
+        Map.Entry<Long, Long> before = endByStart.floorEntry(position);
+        return before != null && position < before.getValue();
+    }
+
+    /** Notes that a record starts at a position in a range. */
+    void noteRecord(long position) {
+        records.putIfAbsent(position, false);
+    }
+
+    /**
+     * The size of a damaged record, whose own length cannot be trusted: it extends to the next known one.
+     *
+     * @return 0 after the first call for a record, so that a batch is not kept once for each of its messages
+     */
+    long takeRecordLength(long position) {
+        if (!contains(position) || Boolean.TRUE.equals(records.put(position, true))) {
+            return 0;
+        }
+        Long next = records.higherKey(position);
+        long end = endByStart.floorEntry(position).getValue();
+        return (next == null ? end : Math.min(next, end)) - position;
     }
 
     /** Rereads the record at a position and notes the extent of any damage. Returns whether the damage is new. */
     boolean examine(long position) {
-        byStart.headMap(journal.oldestPosition()).clear();
-        if (position < journal.oldestPosition() || at(position) != null) {
+        endByStart.headMap(journal.oldestPosition()).clear();
+        records.headMap(journal.oldestPosition()).clear();
+        if (position < journal.oldestPosition() || contains(position)) {
             return false;
         }
-        VerifyingJournalCursor cursor = new VerifyingJournalCursor(journal.cursor(position, position + 1));
+        VerifyingJournalCursor cursor = new VerifyingJournalCursor(journal.fileCursor(position, position + 1));
         VerifyingJournalCursor.StepResult found = cursor.next();
         if (!found.isDamage()) {
             return false;
         }
         boolean isOfDisk = found == VerifyingJournalCursor.StepResult.DAMAGED_RECORD;
-        byStart.put(position, new Range(cursor.position(), isOfDisk));
+        endByStart.put(position, cursor.position());
         reports.countDamagedRecord();
         JournalSegment segment = journal.segment(position);
         LOGGER.error(

@@ -2,6 +2,7 @@ package io.epona.broker.integrity;
 
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.MessageRelocator;
+import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -16,8 +17,8 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.journal.Journal;
-import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -29,8 +30,8 @@ import org.agrona.concurrent.EpochClock;
  * Moves messages that were {@linkplain PendingCorruptionReports reported} as damaged to the quarantine queue, in a separate task.
  * The copy and the removal are one atomic group, so a crash leaves a message in exactly one of the two queues.
  *
- * <p>The unharmed messages of a damaged batch record are relocated instead. An in-flight message stays: its consumer received it intact, and the damage is found again if it is requeued.
- * Event loop only.
+ * <p>A message that can still be read intact, from a damaged batch record or from memory, is relocated instead. An in-flight
+ * message stays: its consumer received it intact, and the damage is found again if it is requeued. Event loop only.
  */
 public final class DamagedMessageQuarantine {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DamagedMessageQuarantine.class);
@@ -76,8 +77,16 @@ public final class DamagedMessageQuarantine {
     /** Starts processing reports, including earlier ones. */
     public void begin() {
         reports.onReport(() -> schedule(0));
+        journal.onDamage(position -> loop.schedule(0, () -> reportIfNew(position)));
         if (hasWork()) {
             schedule(0);
+        }
+    }
+
+    /** Examining a report reads the damage again. */
+    private void reportIfNew(long position) {
+        if (!ranges.contains(position)) {
+            reports.report(position);
         }
     }
 
@@ -96,13 +105,11 @@ public final class DamagedMessageQuarantine {
     }
 
     private void run() {
-        isSearchDue |= !reports.positions().isEmpty();
-        reports.positions().forEach(ranges::examine);
-        reports.positions().clear();
-        if (isSearchDue) {
-            isSearchDue = false;
-            reportEntriesInRanges();
+        for (long position : reports.positions()) {
+            isSearchDue |= ranges.examine(position) || ranges.contains(position);
         }
+        reports.positions().clear();
+        searchIfDue();
         boolean hasRoom = true;
         for (int left = BATCH_LIMIT; left > 0 && hasRoom && !journal.isSaturated(); left--) {
             hasRoom = moveNext();
@@ -115,7 +122,11 @@ public final class DamagedMessageQuarantine {
     }
 
     /** A damaged record does not reliably identify its queues, so this scans all entries. It reads no message. */
-    private void reportEntriesInRanges() {
+    private void searchIfDue() {
+        if (!isSearchDue) {
+            return;
+        }
+        isSearchDue = false;
         DestinationRegistry destinations = state.destinations();
         Set<MessageQueue> queues = Collections.newSetFromMap(new IdentityHashMap<>());
         destinations.durableQueues().forEach(queues::add);
@@ -123,7 +134,8 @@ public final class DamagedMessageQuarantine {
         destinations.topics().forEach(topic -> queues.addAll(topic.ownSubscriptions()));
         for (MessageQueue queue : queues) {
             queue.forEach((chunk, index) -> {
-                if (ranges.at(chunk.position(index)) != null) {
+                if (ranges.contains(chunk.position(index))) {
+                    ranges.noteRecord(chunk.position(index));
                     reports.report(chunk, index);
                 }
             });
@@ -168,24 +180,21 @@ public final class DamagedMessageQuarantine {
         // Other subscriptions and adjacent records may be affected too.
         isSearchDue |= ranges.examine(position);
         // The report for another subscription may have led to the relocation of this message.
-        boolean isRelocated = ranges.at(position) == null && deliveries.reader().intact(chunk, index) != null;
+        boolean isRelocated = !ranges.contains(position) && deliveries.reader().intact(chunk, index) != null;
         if (isRelocated || chunk.isInFlight(index)) {
             return true;
         }
-        failOverIfReplicated(position);
         if (!hasRoomFor(chunk.length(index))) {
             return false;
         }
-        StoredMessage unharmed = deliveries.reader().rescue(chunk, index);
+        StoredMessage unharmed = deliveries.reader().intact(chunk, index);
         if (unharmed != null && relocator.find(chunk.number(index), unharmed, position)) {
-            relocator.relocateFound(chunk.number(index), unharmed, false);
+            relocator.relocateFound(
+                    chunk.number(index), unharmed, !deliveries.reader().isPersistent());
             return true;
         }
         boolean isRecorded = position >= 0 && queue.isDurable();
-        store(
-                new QuarantinedMessageRecord(
-                        queue.fullName(), position, deliveries.reader().salvage(chunk, index)),
-                !isRecorded);
+        store(new QuarantinedMessageRecord(queue.fullName(), position, salvage(chunk, index)), !isRecorded);
         LongArrayList removed = new LongArrayList();
         deliveries.statistics().trace().onLeft(queue, chunk.number(index), "quarantined");
         deliveries.remove(queue, chunk, index, removed);
@@ -196,13 +205,17 @@ public final class DamagedMessageQuarantine {
         return true;
     }
 
-    /** Quarantining the message would be replicated, and would remove the intact copies on the other nodes. */
-    private void failOverIfReplicated(long position) {
-        DamagedJournalRanges.Range range = ranges.at(position);
-        if (journal.isReplicated() && range != null && range.isOfDisk()) {
-            throw JournalFailedException.damage(
-                    "message is damaged on this node's disk, failing over to another node: position=" + position);
+    /** The bytes of a message or, if it cannot be located, of its whole record, which may have other messages too. */
+    private byte[] salvage(QueueEntryChunk chunk, int index) {
+        byte[] message = deliveries.reader().salvage(chunk, index);
+        if (message != null) {
+            return message;
         }
+        searchIfDue();
+        long limit =
+                Math.min(Protocol.MAX_MESSAGE_LENGTH, chunk.length(index) + QueuedMessageReader.MAX_RECORD_OVERHEAD);
+        int length = (int) Math.min(ranges.takeRecordLength(chunk.position(index)), limit);
+        return deliveries.reader().rawRecord(chunk, index, length);
     }
 
     private void store(QuarantinedMessageRecord record, boolean endsGroup) {

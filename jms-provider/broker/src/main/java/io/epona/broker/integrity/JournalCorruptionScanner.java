@@ -60,7 +60,7 @@ public final class JournalCorruptionScanner {
     }
 
     private void moveTo(long position) {
-        cursor = new VerifyingJournalCursor(journal.cursor(position, end));
+        cursor = new VerifyingJournalCursor(journal.fileCursor(position, end));
     }
 
     private void step() {

@@ -143,9 +143,6 @@ public final class JournalCompactor {
             }
             seenAppended += journal.appendPosition() - before;
         } catch (JournalFailedException e) {
-            if (e.isDamage() && journal.isReplicated()) {
-                throw e;
-            }
             // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
             isSuspended = true;
             LOGGER.error(

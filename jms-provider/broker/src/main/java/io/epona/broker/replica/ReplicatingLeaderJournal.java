@@ -7,6 +7,7 @@ import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -111,8 +113,20 @@ final class ReplicatingLeaderJournal implements Journal {
     /** Proposes the appended records. The level is ignored: a cluster has only one. */
     @Override
     public void flush(DurabilityLevel level) {
+        failOverIfDamaged();
         if (!batch.isEmpty() && !batch.isGroupOpen()) {
             propose();
+        }
+    }
+
+    /**
+     * A reader that meets damage skips or quarantines it. Replicating that would drop the intact copies on the other nodes, so
+     * nothing is proposed or delivered from then on, and the node resyncs.
+     */
+    private void failOverIfDamaged() {
+        if (files.firstDamage() != null) {
+            throw JournalFailedException.damage(
+                    "journal is damaged on this node's disk, failing over to another node: " + files.firstDamage());
         }
     }
 
@@ -147,6 +161,7 @@ final class ReplicatingLeaderJournal implements Journal {
      */
     @Override
     public boolean mayDeliver() {
+        failOverIfDamaged();
         long nowNs = clock.nanoTime();
         if (nowNs - lastCheckNs > MAX_PAUSE_NS) {
             if (batch.isGroupOpen()) {
@@ -327,6 +342,16 @@ final class ReplicatingLeaderJournal implements Journal {
     @Override
     public JournalCursor cursor(long position, long limit) {
         return files.cursor(position, limit);
+    }
+
+    @Override
+    public JournalCursor fileCursor(long position, long limit) {
+        return files.fileCursor(position, limit);
+    }
+
+    @Override
+    public void onDamage(LongConsumer onDamaged) {
+        files.onDamage(onDamaged);
     }
 
     @Override

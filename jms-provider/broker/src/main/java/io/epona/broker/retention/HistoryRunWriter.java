@@ -27,7 +27,6 @@ final class HistoryRunWriter {
     /** A record is never split, so runs are small enough to fill a segment well. */
     private static final int RUNS_PER_SEGMENT = 8;
 
-    private final IndexedJournal log;
     private final Journal journal;
     private final MessageHistoryMetadata history;
     private final HistoryArchive archive;
@@ -41,7 +40,6 @@ final class HistoryRunWriter {
     private long fullDiskLimit;
 
     HistoryRunWriter(BrokerState state, IndexedJournal log) {
-        this.log = log;
         this.journal = log.journal();
         this.history = state.history();
         this.archive = history.archive();
@@ -138,13 +136,7 @@ final class HistoryRunWriter {
         } catch (JournalFailedException e) {
             if (!e.isDamage()) {
                 throw e;
-            } else if (journal.isReplicated()) {
-                // Omitting the record would be replicated, and would drop the intact copies on the other nodes.
-                throw JournalFailedException.damage(
-                        "retained messages are damaged on this node's disk, failing over to another node: position="
-                                + position);
             }
-            log.reportDamage(position);
             return false;
         }
     }

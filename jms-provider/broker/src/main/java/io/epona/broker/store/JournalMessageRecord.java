@@ -19,6 +19,9 @@ import org.agrona.DirectBuffer;
  * only a batch has more than one. Not thread-safe.
  */
 public final class JournalMessageRecord {
+    /** Exceeds the body of a batch for up to a thousand queues. */
+    private static final int USUAL_BATCH_LENGTH = 32 * 1024;
+
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageAddedDecoder added = new MessageAddedDecoder();
     private final MessageRelocatedDecoder relocated = new MessageRelocatedDecoder();
@@ -87,15 +90,16 @@ public final class JournalMessageRecord {
     /**
      * Decodes a batch that is damaged, and points before its first message. Damaged messages are skipped from then on.
      *
-     * @return false if the body is not that of a batch, or if the damage has hit the fields that the messages share
+     * @return false if the body is not that of a batch, or if the fields that the messages share are beyond repair
      */
     public boolean wrapDamaged(DirectBuffer newBuffer, int start, int bodyLength) {
         remaining = 0;
-        if (!MessageBatchRecord.hasIntactHeader(newBuffer, start, bodyLength)) {
+        DirectBuffer body = MessageBatchRecord.salvage(newBuffer, start, bodyLength);
+        if (body == null) {
             return false;
         }
-        wrap(MessageBatchRecord.TYPE, newBuffer, start);
-        damagedEnd = start + bodyLength;
+        wrap(MessageBatchRecord.TYPE, body, 0);
+        damagedEnd = body.capacity();
         number--;
         remaining++;
         return true;
@@ -107,7 +111,8 @@ public final class JournalMessageRecord {
         NioBuffer bytes = new NioBuffer();
         bytes.wrap(Arrays.copyOf(journal.readUnchecked(position, header), header));
         // The length may be damaged too.
-        long bodyLength = Integer.toUnsignedLong(JournalRecordFormat.bodyLength(bytes, 0));
+        long bodyLength =
+                Math.max(USUAL_BATCH_LENGTH, Integer.toUnsignedLong(JournalRecordFormat.bodyLength(bytes, 0)));
         bytes.wrap(journal.readUnchecked(position, header + (int) Math.min(bodyLength, MessageBatchRecord.MAX_LENGTH)));
         return wrapDamaged(bytes, header, bytes.capacity() - header);
     }

@@ -9,6 +9,7 @@ public final class VerifyingJournalCursor {
     private final JournalCursor cursor;
     private final JournalRecordView record = new JournalRecordView();
     private final JournalMessageRecord message = new JournalMessageRecord();
+    private final HistoryRunRecord run = new HistoryRunRecord();
     private long start;
 
     /** The result of one step. */
@@ -52,7 +53,7 @@ public final class VerifyingJournalCursor {
         }
         start = record.position();
         if (!message.wrap(record)) {
-            return StepResult.OTHER;
+            return run.wrap(record) && !run.isIntact() ? StepResult.DAMAGED_MESSAGE : StepResult.OTHER;
         }
         return message.areAllIntact() ? StepResult.MESSAGE : StepResult.DAMAGED_MESSAGE;
     }

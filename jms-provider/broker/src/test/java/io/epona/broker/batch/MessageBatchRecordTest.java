@@ -85,8 +85,29 @@ class MessageBatchRecordTest {
             Map<Long, String> found = salvage(body);
 
             assertTrue(MESSAGES.entrySet().containsAll(found.entrySet()), "bit=" + bit);
-            assertTrue(bit / Byte.SIZE < SHARED_LENGTH || found.size() >= MESSAGES.size() - 2, "bit=" + bit);
+            assertTrue(found.size() >= MESSAGES.size() - 2, "bit=" + bit);
         }
+    }
+
+    @Test
+    void shouldLoseNothingToOneWrongByteInTheSharedFields() {
+        for (int at = 0; at < SHARED_LENGTH; at++) {
+            for (int error : new int[] {0x01, 0x5A, 0x80, 0xFF}) {
+                byte[] body = encode();
+                body[at] ^= (byte) error;
+
+                assertEquals(MESSAGES, salvage(body), "at=" + at + " error=" + error);
+            }
+        }
+    }
+
+    @Test
+    void shouldNotGuessSharedFieldsWithSeveralWrongBytes() {
+        byte[] body = encode();
+        body[12] ^= 1;
+        body[20] ^= 1;
+
+        assertEquals(Map.of(), salvage(body));
     }
 
     @Test

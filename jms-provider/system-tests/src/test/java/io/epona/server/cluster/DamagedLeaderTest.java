@@ -4,14 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.system.jms.integrity.DiskDamage;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
-import jakarta.jms.Message;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,35 +24,65 @@ class DamagedLeaderTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void shouldFailOverAndDeliverTheIntactCopy() throws Exception {
-        try (InMemoryNodes nodes = new InMemoryNodes(
+    private InMemoryNodes startNodes() throws Exception {
+        InMemoryNodes nodes = new InMemoryNodes(
                 directory,
                 new InMemoryConsensus(new Random(7)),
-                builder -> builder.journal(journal -> journal.segmentLength(1024 * 1024)
-                        .writeBufferLength(4096)
-                        .hotTailLength(0)))) {
-            nodes.elect(0);
-            try (JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext()) {
-                context.createProducer().send(context.createQueue("q"), "the-victim");
-                for (int i = 0; i < 20; i++) {
-                    context.createProducer().send(context.createQueue("other"), "-".repeat(10_000));
-                }
-                // A write buffer is reused by the first send after its records have reached the file.
-                context.createProducer().send(context.createQueue("other"), "marker");
-                InMemoryNodes.await(() -> DiskDamage.isWritten(nodes.directory(0), "marker"), "the file is written");
-                context.createProducer().send(context.createQueue("other"), "-".repeat(10_000));
-                DiskDamage.BODY.apply(nodes.directory(0), "the-victim");
+                builder -> builder.scrubRate(0)
+                        .journal(journal -> journal.segmentLength(1024 * 1024)
+                                .writeBufferLength(4096)
+                                .hotTailLength(0)));
+        nodes.elect(0);
+        return nodes;
+    }
 
-                JMSConsumer consumer = context.createConsumer(context.createQueue("q"));
-                CompletableFuture<Message> received = new CompletableFuture<>();
-                consumer.setMessageListener(received::complete);
-                InMemoryNodes.await(() -> nodes.node(0).failure().isPresent(), "the damaged node stops");
-                nodes.elect(1);
+    private static void damage(InMemoryNodes nodes, JMSContext context) throws Exception {
+        for (int i = 0; i < 20; i++) {
+            context.createProducer().send(context.createQueue("other"), "-".repeat(10_000));
+        }
+        // A write buffer is reused by the first send after its records have reached the file.
+        context.createProducer().send(context.createQueue("other"), "marker");
+        InMemoryNodes.await(() -> DiskDamage.isWritten(nodes.directory(0), "marker"), "the file is written");
+        context.createProducer().send(context.createQueue("other"), "-".repeat(10_000));
+        DiskDamage.BODY.apply(nodes.directory(0), "the-victim");
+    }
 
-                assertTrue(nodes.node(0).failure().orElseThrow().getMessage().contains("damaged on this node's disk"));
-                assertEquals("the-victim", received.get(30, TimeUnit.SECONDS).getBody(String.class));
+    /** The consumer is opened on another thread, since the failover may come before the response. */
+    private static void assertReceivesAfterFailover(InMemoryNodes nodes, Supplier<JMSConsumer> consumer)
+            throws Exception {
+        CompletableFuture<String> received = CompletableFuture.supplyAsync(
+                () -> consumer.get().receiveBody(String.class, 30_000), task -> new Thread(task).start());
+        InMemoryNodes.await(() -> nodes.node(0).failure().isPresent(), "the damaged node stops");
+        nodes.elect(1);
+
+        assertTrue(nodes.node(0).failure().orElseThrow().getMessage().contains("damaged on this node's disk"));
+        assertEquals("the-victim", received.get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldFailOverAndDeliverTheIntactCopy() throws Exception {
+        try (InMemoryNodes nodes = startNodes();
+                JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext()) {
+            context.createProducer().send(context.createQueue("q"), "the-victim");
+            damage(nodes, context);
+
+            assertReceivesAfterFailover(nodes, () -> context.createConsumer(context.createQueue("q")));
+        }
+    }
+
+    @Test
+    void shouldFailOverRatherThanSkipDamagedHistory() throws Exception {
+        try (InMemoryNodes nodes = startNodes();
+                JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext()) {
+            try (EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
+                admin.setTopicProperties("t", true, Map.of("retentionMs", "3600000"));
             }
+            context.createProducer().send(context.createTopic("t"), "the-victim");
+            context.createProducer().send(context.createTopic("t"), "next");
+            damage(nodes, context);
+
+            assertReceivesAfterFailover(
+                    nodes, () -> context.createSharedDurableConsumer(context.createTopic("t?from=start"), "s"));
         }
     }
 }

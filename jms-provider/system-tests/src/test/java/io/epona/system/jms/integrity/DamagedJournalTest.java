@@ -68,11 +68,15 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
     }
 
     void damage(DiskDamage damage) throws IOException {
+        evictFromMemory();
+        damage.apply(directory, VICTIM);
+    }
+
+    void evictFromMemory() {
         for (int i = 0; i < 4; i++) {
             // Pushes that message out of the write buffers.
             context.createProducer().send(context.createQueue("other"), "-".repeat(20_000));
         }
-        damage.apply(directory, VICTIM);
     }
 
     List<Message> browse(String queue, String selector) throws JMSException {

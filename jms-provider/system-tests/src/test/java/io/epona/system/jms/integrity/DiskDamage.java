@@ -26,6 +26,34 @@ public enum DiskDamage {
 
     /** The journal may be open, as long as the record has been written. */
     public void apply(Path dataDirectory, String text) throws IOException {
+        change(dataDirectory, text, (bytes, start, at) -> {
+            int length = length(bytes, start);
+            if (this == LENGTH) {
+                bytes.putInt(start + 4, bytes.getInt(start + 4) + 512);
+            } else {
+                bytes.put(at, (byte) 'X');
+            }
+            if (this == MESSAGE) {
+                JournalRecordChecksum checksum = new JournalRecordChecksum(bytes.getLong(JOURNAL_ID));
+                bytes.putInt(start, checksum.compute(bytes.duplicate(), start, length, start));
+            }
+        });
+    }
+
+    /** Flips a bit at each of these offsets from the start of the record. */
+    static void flip(Path dataDirectory, String text, int bit, int... offsets) throws IOException {
+        change(dataDirectory, text, (bytes, start, at) -> {
+            for (int offset : offsets) {
+                bytes.put(start + offset, (byte) (bytes.get(start + offset) ^ 1 << bit));
+            }
+        });
+    }
+
+    private interface Change {
+        void apply(ByteBuffer segment, int recordOffset, int textOffset);
+    }
+
+    private static void change(Path dataDirectory, String text, Change change) throws IOException {
         Path file = dataDirectory.resolve(FIRST_SEGMENT);
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
         int at = new String(bytes.array(), StandardCharsets.ISO_8859_1).indexOf(text);
@@ -37,15 +65,7 @@ public enum DiskDamage {
             start += length(bytes, start);
         }
         int length = length(bytes, start);
-        if (this == LENGTH) {
-            bytes.putInt(start + 4, bytes.getInt(start + 4) + 512);
-        } else {
-            bytes.put(at, (byte) 'X');
-        }
-        if (this == MESSAGE) {
-            JournalRecordChecksum checksum = new JournalRecordChecksum(bytes.getLong(JOURNAL_ID));
-            bytes.putInt(start, checksum.compute(bytes.duplicate(), start, length, start));
-        }
+        change.apply(bytes, start, at);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(bytes.slice(start, length), start);
         }

@@ -1,0 +1,30 @@
+package io.epona.journal.segment;
+
+import java.util.function.LongConsumer;
+
+/** The one place through which every reader of an open journal's files reports damage. */
+public final class JournalDamageMonitor {
+    private volatile LongConsumer listener = position -> {};
+    private String firstDamage;
+
+    /** Sets the listener for the positions of damaged and suspect records. */
+    public void listen(LongConsumer newListener) {
+        listener = newListener;
+    }
+
+    /** Reports a record of a live segment as damaged. Owner thread only. */
+    public void onDamaged(long position, String description) {
+        firstDamage = firstDamage == null ? description : firstDamage;
+        listener.accept(position);
+    }
+
+    /** Reports a record that is damaged unless its segment was dropped while it was read. Any thread. */
+    public void onSuspect(long position) {
+        listener.accept(position);
+    }
+
+    /** The description of the first damage, null if there has been none. Owner thread only. */
+    public String firstDamage() {
+        return firstDamage;
+    }
+}
