@@ -61,6 +61,20 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} will run out of disk space within four hours"
+      # For daily backups. The metric is 0 after a restart or failover, so this looks back, in a cluster at all nodes.
+      - alert: EponaBackupTooOld
+        expr: >-
+          epona_journal_bytes > 0
+          unless on (job, instance) time() - max_over_time(epona_last_backup_time_seconds[25h]) < 25 * 3600
+          unless (epona_journal_bytes and on (job, instance) epona_cluster_node and on (job, cluster) (
+            time() - max_over_time(epona_last_backup_time_seconds[25h]) < 25 * 3600
+            and on (job, instance) max_over_time(epona_cluster_node[25h])
+          ))
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has no backup of the last 25 hours"
       - alert: EponaSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(epona_sync_seconds_bucket[5m]))) > 0.25
         for: 10m

@@ -597,6 +597,10 @@
         <field name="request" id="1" type="uint32" />
         <field name="snapshot" id="2" type="int64" />
     </sbe:message>
+    <sbe:message name="BackupCompleted" id="155" sinceVersion="16">
+        <field name="request" id="1" type="uint32" />
+        <field name="timeMs" id="2" type="int64" />
+    </sbe:message>
 
     <!-- Reports: each row has one cell per column -->
     <sbe:message name="Inspect" id="91" sinceVersion="9">

@@ -35,6 +35,8 @@ public final class Protocol {
 
     /** The first version with online backup. */
     public static final int BACKUP_VERSION = 15;
+    /** The first version in which a client reports a completed backup. */
+    public static final int BACKUP_COMPLETED_VERSION = 16;
 
     /** The first version in which an administrator can browse, purge and delete a durable subscription. */
     public static final int SUBSCRIPTION_ADMIN_VERSION = 15;

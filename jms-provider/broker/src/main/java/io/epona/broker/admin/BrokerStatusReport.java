@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DequeueCounters;
@@ -63,7 +64,8 @@ final class BrokerStatusReport implements Report {
             "scrubbedBytes",
             "lastScrubMs",
             "reloadError",
-            "suspectDenyRule");
+            "suspectDenyRule",
+"lastBackupMs");
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
@@ -71,6 +73,7 @@ final class BrokerStatusReport implements Report {
     private final BrokerCoreSettings settings;
     private final ConnectionRegistry connections;
     private final AccessControl access;
+    private final IndexedJournal log;
     private final Journal journal;
     private final EpochClock clock;
     private final long startedMs;
@@ -86,7 +89,8 @@ final class BrokerStatusReport implements Report {
         this.settings = settings;
         this.access = access;
         this.connections = sources.connections();
-        this.journal = sources.log().journal();
+        this.log = sources.log();
+this.journal = log.journal();
         this.clock = clock;
         this.startedMs = clock.time();
     }
@@ -154,6 +158,7 @@ final class BrokerStatusReport implements Report {
                 damage.scrubbedBytes(),
                 damage.lastScrubMs(),
                 access.reloadError(),
-                access.users().suspectDenial());
+                access.users().suspectDenial(),
+log.lastBackupMs());
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.broker.backup;
 
+import io.epona.protocol.wire.BackupCompletedDecoder;
 import io.epona.broker.inbound.ClientRequestHandler;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -30,6 +31,7 @@ import org.agrona.concurrent.EpochClock;
 public final class BackupRequestHandler implements ClientRequestHandler {
     private static final long SYNC_POLL_MS = 5;
 
+    private final IndexedJournal log;
     private final Journal journal;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
@@ -42,6 +44,7 @@ public final class BackupRequestHandler implements ClientRequestHandler {
 
     public BackupRequestHandler(
             IndexedJournal log, boolean isDurable, BrokerEventLoop loop, ResponseSender responses, EpochClock clock) {
+        this.log = log;
         this.journal = log.journal();
         this.isDurable = isDurable;
         this.loop = loop;
@@ -80,6 +83,12 @@ public final class BackupRequestHandler implements ClientRequestHandler {
                 Caller caller = new Caller(connection, end.request());
                 long snapshot = end.snapshot();
                 responses.readOnly(connection, caller.request(), () -> end(caller, snapshot));
+            }
+            case BackupCompletedDecoder.TEMPLATE_ID -> {
+                BackupCompletedDecoder completed = new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, frame);
+                Caller caller = new Caller(connection, completed.request());
+                long timeMs = completed.timeMs();
+                responses.readOnly(connection, caller.request(), () -> complete(caller, timeMs));
             }
             default -> {
                 return false;
@@ -165,6 +174,13 @@ public final class BackupRequestHandler implements ClientRequestHandler {
         if (leases.remove(snapshot)) {
             caller.connection().permissions().audit("backup ended");
         }
+        responses.done(caller.connection(), caller.request());
+    }
+
+    /** A time in the future would silence the alert for the age of the last backup. */
+    private void complete(Caller caller, long timeMs) throws RequestRejectedException {
+        caller.connection().permissions().requireBackup();
+        log.onBackedUp(Math.min(timeMs, clock.time()));
         responses.done(caller.connection(), caller.request());
     }
 

@@ -55,6 +55,7 @@ public final class BackupWriter {
                 backup.delete(file.name());
             }
         }
+        source.complete(manifest.time().toEpochMilli());
         return summary;
     }
 

@@ -71,6 +71,7 @@ public final class IndexedJournal implements Closeable {
 
     private boolean isBusy;
     private boolean isScheduled;
+    private long lastBackupMs;
 
     /** An existing index. */
     private record BuiltIndex(String segmentFile, List<String> properties) {}
@@ -115,6 +116,16 @@ public final class IndexedJournal implements Closeable {
     /** The pins through which readers retain and scan the log. */
     public JournalReaderPins pins() {
         return pins;
+    }
+
+    /** Records that a client has a complete copy of the log as of this time. */
+    public void onBackedUp(long timeMs) {
+        lastBackupMs = Math.max(lastBackupMs, timeMs);
+    }
+
+    /** The time of the latest backup that was completed since the log was opened; 0 if there was none. */
+    public long lastBackupMs() {
+        return lastBackupMs;
     }
 
     IndexedJournalScan walk(long position, long limit, MessageIndexQuery query) {

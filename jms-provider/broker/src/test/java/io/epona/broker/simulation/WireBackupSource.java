@@ -1,5 +1,6 @@
 package io.epona.broker.simulation;
 
+import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.broker.backup.BackupSource;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
@@ -60,6 +61,12 @@ final class WireBackupSource implements BackupSource {
                         .snapshot(snapshot)
                         .limit())
                 .accepted();
+    }
+
+    @Override
+    public void complete(long timeMs) {
+        wire.ask(request -> new BackupCompletedEncoder().wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request).timeMs(timeMs).limit()).accepted();
     }
 
     /** Appends garbage to the log, which makes compaction work: a schedule, which no limit blocks, and its deletion. */

@@ -1,5 +1,6 @@
 package io.epona.jms.link;
 
+import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
@@ -15,7 +16,7 @@ import java.util.function.IntFunction;
 
 /** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
 public final class BackupRequestSender {
-    /** The size of the longest of the three requests. */
+    /** The size of the longest of the requests. */
     private static final int FRAME_LENGTH = Protocol.HEADER_LENGTH + ReadBackupEncoder.BLOCK_LENGTH;
 
     private final ResumableConnection link;
@@ -64,6 +65,14 @@ public final class BackupRequestSender {
                                 .request(request)
                                 .snapshot(snapshot)
                                 .encodedLength());
+    }
+
+    /** Reports the snapshot time of a backup that is verified and durable. An older broker is not told. */
+    public void complete(long timeMs) throws JMSException {
+        if (link.protocolVersion() >= Protocol.BACKUP_COMPLETED_VERSION) {
+            call("complete backup", request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
+                    + new BackupCompletedEncoder().wrapAndApplyHeader(buffer, offset, header).request(request).timeMs(timeMs).encodedLength());
+        }
     }
 
     private Object call(String what, IntFunction<OutgoingFrame.Encoding> encoding) throws JMSException {

@@ -63,6 +63,15 @@ final class RemoteBackupSource implements BackupSource, AutoCloseable {
     }
 
     @Override
+    public void complete(long timeMs) {
+        try {
+            requests.complete(timeMs);
+        } catch (JMSException e) {
+            LOGGER.warn("backup is complete, but the broker's metric does not show it: cause={}", e.getMessage());
+        }
+    }
+
+    @Override
     public void close() {
         link.close();
     }

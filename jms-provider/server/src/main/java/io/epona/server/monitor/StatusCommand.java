@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
             "4:running, with problems that need attention"
         })
 public final class StatusCommand implements Callable<Integer>, VerboseCommand {
-    private static final Set<String> TIMES = Set.of("startedMs", "nowMs", "lastScrubMs");
+    private static final Set<String> TIMES = Set.of("startedMs", "nowMs", "lastScrubMs", "lastBackupMs");
 
     @Spec
     private CommandSpec spec;

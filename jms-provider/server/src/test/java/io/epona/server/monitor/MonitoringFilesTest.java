@@ -87,6 +87,11 @@ class MonitoringFilesTest {
         promtool("test", Path.of("src/test/resources/process-alerts-test.yml"));
     }
 
+    @Test
+    void shouldAlertOnTheAgeOfTheLastBackupAcrossRestartsAndFailovers() throws IOException, InterruptedException {
+        promtool("test", Path.of("src/test/resources/backup-alerts-test.yml"));
+    }
+
     /** Debian has it in the package {@code prometheus}. */
     private static void promtool(String command, Path file) throws IOException, InterruptedException {
         boolean isThere = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))

@@ -1,5 +1,8 @@
 package io.epona.server.backup;
 
+import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.jms.admin.EponaAdmin;
+import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -82,6 +85,25 @@ class BackupCommandsTest {
             fail("from before a restore", "backup", backup, "--url", broker.uri());
             assertTrue(succeed("backup", directory.resolve("next"), "--url", broker.uri())
                     .contains(" messages=0 "));
+        }
+    }
+
+    @Test
+    void shouldReportTheTimeOfTheLastBackupOnlyIfItWasCompleted() throws Exception {
+        takeBackup();
+        try (EponaBroker other = on(directory.resolve("other")).start()) {
+            fail("backup of another broker", "backup", backup, "--url", other.uri());
+            assertEquals(0L, lastBackupMs(other));
+
+            String result = succeed("backup", directory.resolve("next"), "--url", other.uri());
+
+            assertEquals(Instant.parse(result.replaceAll(".* time=(\\S+) .*", "$1")).toEpochMilli(), lastBackupMs(other));
+        }
+    }
+
+    private static Object lastBackupMs(EponaBroker broker) throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            return BrokerStatusSnapshot.status(admin).get("lastBackupMs");
         }
     }
 
