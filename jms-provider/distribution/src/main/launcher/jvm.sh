@@ -1,6 +1,20 @@
 # shellcheck shell=sh disable=SC2154 # common, jars and lib are set by the launcher
 # Locates Java and builds its options. Shared by the launchers of a checkout and of an installation.
 
+# Sets value to $1 without a trailing comment, and without the blanks, carriage return and quotes around it, and expands ~/.
+# An env file passes all that on. The broker reads its own variables in the same way.
+read_value() {
+    value=${1%%[[:space:]]#[[:space:][:alpha:]]*}
+    value=${value#"${value%%[![:space:]]*}"}
+    value=${value%"${value##*[![:space:]]}"}
+    case $value in
+        \"*\" | \'*\') value=${value#?} && value=${value%?} ;;
+    esac
+    case $value in
+        \~/*) value=${HOME:-}${value#?} ;;
+    esac
+}
+
 # Prints the feature version of the Java in directory $1, or nothing if there is none.
 java_version() {
     [ -n "$1" ] && [ -x "$1/bin/java" ] || return 0
@@ -24,7 +38,8 @@ use_java() {
 # Finds a Java that has the program $1, in JAVA_HOME or else on the PATH.
 find_java() {
     found=
-    use_java "${JAVA_HOME:-}" "$1" && return
+    read_value "${JAVA_HOME:-}"
+    use_java "$value" "$1" && return
     command -v java >/dev/null || return
     on_path=$(readlink -f "$(command -v java)" 2>/dev/null || true)
     use_java "${on_path%/bin/java}" "$1" && return
@@ -76,7 +91,7 @@ find_options() {
 
 # Succeeds if the configuration file $1 describes a cluster node. It may be in UTF-16, or begin with a byte order mark.
 is_node_file() {
-    [ -f "$1" ] && [ -r "$1" ] && tr -cd '[:print:]\n' <"$1" | grep -q '^ *cluster\.'
+    [ -f "$1" ] && [ -r "$1" ] && tr -cd '[:print:]\n' <"$1" | grep -q '^ *\(export *\)\{0,1\}cluster\.'
 }
 
 # Succeeds if the arguments, the environment or the configuration file describe a cluster node.
@@ -91,7 +106,8 @@ is_node() {
         esac
         previous=$argument
     done
-    is_node_file "$config"
+    read_value "$config"
+    is_node_file "$config" || is_node_file "$value"
 }
 
 # Adds the module options that Aeron needs to access, for a cluster node. Nothing else uses JDK internals.
@@ -115,19 +131,21 @@ is_broker() {
 # the broker's EPONA_JAVA_OPTS, but must not take its ports, overwrite its logs and recordings, or reserve its memory.
 find_user_options() {
     set -f
-    user_options=${EPONA_JAVA_OPTS:-}
+    read_value "${EPONA_JAVA_OPTS:-}"
+    user_options=$value
     if is_broker "$@"; then
         return
     fi
     user_options=
-    for option in ${EPONA_JAVA_OPTS:-}; do
+    for option in $value; do
         case $option in
             -XX:MaxRAM* | -XX:MaxHeapSize=* | -XX:MaxDirectMemorySize=* | -XX:+UseSerialGC | -XX:TieredStopAtLevel=*) ;;
             -XX:* | -Xm[sn]* | -Xlog* | -verbose* | -agent* | -javaagent* | -Xrun* | -Dcom.sun.management.* | @*) continue ;;
         esac
         user_options="$user_options $option"
     done
-    user_options="$user_options ${EPONA_CLI_JAVA_OPTS:-}"
+    read_value "${EPONA_CLI_JAVA_OPTS:-}"
+    user_options="$user_options $value"
 }
 
 # Java decodes arguments, variables and file names by the locale, which is ASCII if it is unset or not installed.

@@ -1,5 +1,7 @@
 package io.epona.distribution;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -97,7 +99,7 @@ class ArchiveTest {
 
     @Test
     void shouldHandOptionsToTheJvm() throws IOException, InterruptedException {
-        Map<String, String> variables = Map.of("EPONA_JAVA_OPTS", "-Dslf4j.internal.verbosity=ERROR -showversion");
+        Map<String, String> variables = Map.of("EPONA_JAVA_OPTS", "\"-Dslf4j.internal.verbosity=ERROR -showversion\" # as in an env file\r");
         try (ShellCommand version = ShellCommand.start(scratch, variables, epona, "--version")) {
             assertEquals(0, version.exitCode());
             assertTrue(version.err().toString().contains("version \""), () -> "stderr=" + version.err());
@@ -201,16 +203,18 @@ class ArchiveTest {
     }
 
     /** A node needs options of the JVM, which the launcher finds out by a look at the settings. */
-    @Test
-    void shouldStartANodeWhoseSettingsWereSavedInUtf16() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartANodeWhoseSettingsWereSavedInUtf16(boolean isInVariable) throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
             String members = "cluster.members=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d\r\ncluster.node=0\r\n"
                     .formatted(port, port - 10, port - 20);
             Path settings = Files.writeString(
                     scratch.resolve("node.properties"), "\uFEFF" + members, StandardCharsets.UTF_16LE);
-            try (ShellCommand node = ShellCommand.start(
-                    scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
+            try (ShellCommand node = isInVariable
+                    ? ShellCommand.start(scratch, Map.of("EPONA_CONFIG", "'" + settings + "'\r"), epona, "run", "--port", "0")
+                    : ShellCommand.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
                 assertNotEquals(0, node.exitCode());
                 assertTrue(
                         node.err().toString().contains("cannot listen for other nodes"), () -> "stderr=" + node.err());

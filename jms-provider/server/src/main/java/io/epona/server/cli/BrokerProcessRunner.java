@@ -45,6 +45,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         configuration.warnings().forEach(warning -> LOGGER.warn("{}", warning));
         audit.open();
         BrokerBuilder builder = builder();
+        NewJournalGuard.check(configuration);
         if (configuration.has(ConfigKey.AUDIT)) {
             builder.reloadCheck(audit::error);
         }

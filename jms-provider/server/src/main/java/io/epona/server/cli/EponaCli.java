@@ -1,5 +1,7 @@
 package io.epona.server.cli;
 
+import java.nio.file.Path;
+import io.epona.server.text.SettingText;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.transport.Transports;
 import io.epona.server.LogConfigurator;
@@ -156,6 +158,8 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
         // Always UTF-8: scripts and configuration files reuse the output, and containers often default to ASCII.
         return line.setOut(new PrintWriter(streams.out(), true, StandardCharsets.UTF_8))
                 .setUsageHelpAutoWidth(true)
+                // A shell does not expand the tilde in --data=~/epona.
+                .registerConverter(Path.class, SettingText::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setAbbreviatedOptionsAllowed(true)
                 // A name may begin with @, and must not be replaced by the content of a file.

@@ -1,5 +1,6 @@
 package io.epona.server.cli;
 
+import io.epona.server.text.SettingText;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.QuantityUnit;
@@ -201,7 +202,7 @@ final class RunBrokerCommand implements Callable<Integer>, VerboseCommand {
     }
 
     private static LogLevel defaultLogLevel() throws CommandFailedException {
-        String text = System.getenv().getOrDefault("EPONA_LOG_LEVEL", "").strip();
+        String text = SettingText.variable("EPONA_LOG_LEVEL");
         try {
             return text.isEmpty() ? LogLevel.INFO : LogLevel.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {

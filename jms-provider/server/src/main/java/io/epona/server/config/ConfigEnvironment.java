@@ -1,5 +1,6 @@
 package io.epona.server.config;
 
+import io.epona.server.text.SettingText;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.TypoCorrection;
 import java.io.IOException;
@@ -56,9 +57,12 @@ final class ConfigEnvironment {
     private final List<String> knownNames = new ArrayList<>();
 
     ConfigEnvironment(Map<String, String> variables) {
-        variables.forEach((name, value) -> {
+        variables.forEach((written, value) -> {
+            // Some readers of env files leave a byte order mark, "export" or the blank before "=" in the name.
+            String name = written.contains(PREFIX) ? SettingText.strip(written).replaceFirst("^export\\s+", "") : written;
             if (name.startsWith(PREFIX)
-                    && !value.isBlank()
+                    && (name.equals(written) || !variables.containsKey(name))
+                    && !SettingText.value(value).isBlank()
                     && !NOT_SETTINGS.contains(name)
                     && !Pattern.matches(SERVICE_LINK, name + "=" + value)) {
                 unread.put(name, value.strip());
@@ -77,7 +81,7 @@ final class ConfigEnvironment {
 
     /** Consumes the variable that names the configuration file. */
     Optional<Path> configFile() throws ConfigException {
-        return take(CONFIG, CONFIG, true).map(entry -> Path.of(entry.value()));
+        return take(CONFIG, CONFIG, true).map(entry -> SettingText.path(entry.value()));
     }
 
     /** Consumes the variables of all settings, and returns them under the keys that they would have in the file. */
@@ -95,8 +99,7 @@ final class ConfigEnvironment {
             int at = item.indexOf('=');
             if (at > 0) {
                 String key = list.get().key() + item.substring(0, at).strip();
-                entries.add(new ConfigEntry(
-                        key, item.substring(at + 1).strip(), list.get().origin()));
+                entries.add(ConfigEntry.of(key, item.substring(at + 1), list.get().origin()));
             } else if (!item.isBlank()) {
                 throw new ConfigException("per-destination setting must be pattern.key=value: setting=" + item.strip()
                         + " " + list.get().origin());
@@ -116,14 +119,14 @@ final class ConfigEnvironment {
         String value = unread.remove(name);
         String file = unread.remove(name + FILE);
         if (file == null) {
-            return Optional.ofNullable(value).map(text -> new ConfigEntry(key, text, "variable=" + name));
+            return Optional.ofNullable(value).map(text -> ConfigEntry.of(key, text, "variable=" + name));
         } else if (value != null) {
             throw new ConfigException("both variables are set, unset one: variables=" + name + "," + name + FILE);
         }
         String origin = "variable=" + name + FILE;
         try {
-            String text = namesFile ? file : String.join("\n", TextLineReader.all(Path.of(file)));
-            return Optional.of(new ConfigEntry(key, text.strip(), origin));
+            String text = namesFile ? file : String.join("\n", TextLineReader.all(SettingText.path(SettingText.value(file))));
+            return Optional.of(ConfigEntry.of(key, text, origin));
         } catch (IOException | InvalidPathException e) {
             throw new ConfigException("file cannot be read: " + origin + " file=" + file + " cause=" + e, e);
         }

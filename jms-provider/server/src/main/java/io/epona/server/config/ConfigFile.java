@@ -1,5 +1,9 @@
 package io.epona.server.config;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Optional;
+import io.epona.server.text.SettingText;
 import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.io.StringReader;
@@ -12,10 +16,16 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * Reads a file in {@link Properties} format, and records the line of each key. Unlike {@code Properties}, it strips
- * quotes around a value.
+ * Reads a file in {@link Properties} format, and records the line of each key. Unlike {@code Properties}, it reads
+ * values as {@link SettingText} does, ignores a leading {@code export}, and keeps the backslashes of a Windows path.
  */
 final class ConfigFile {
+    private static final Pattern PREFIX = Pattern.compile("^[\\s\\p{Z}\\uFEFF]*(?:export\\s+(?=[^\\s=:]))?");
+    private static final Pattern SETTING = Pattern.compile("([\\w.]+)\\s*[=:\\s](.*)");
+    private static final Pattern DRIVE = Pattern.compile("[A-Za-z]:\\\\(?!\\\\)");
+    /** The escapes that make sense in a path, and the continuation of a line. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:[\\\\ :=#!\"']|u\\p{XDigit}{4}|$)");
+
     private ConfigFile() {}
 
     /** Returns all entries in file order, and rejects a duplicate key. */
@@ -32,14 +42,17 @@ final class ConfigFile {
         Map<String, Integer> linesByKey = new HashMap<>();
         for (int i = 0; i < lines.size(); i++) {
             int start = i;
-            if (isBlankOrComment(lines.get(i))) {
+            String first = PREFIX.matcher(lines.get(i)).replaceFirst("");
+            if (isBlankOrComment(first)) {
                 continue;
             }
-            StringBuilder whole = new StringBuilder(lines.get(i));
-            while (isContinued(lines.get(i)) && i + 1 < lines.size()) {
+            String origin = "file=" + file + " line=" + (start + 1);
+            Optional<ConfigEntry> path = windowsPath(first, origin);
+            StringBuilder whole = new StringBuilder(first);
+            while (path.isEmpty() && isContinued(lines.get(i)) && i + 1 < lines.size()) {
                 whole.append('\n').append(lines.get(++i));
             }
-            ConfigEntry entry = parse(whole.toString(), "file=" + file + " line=" + (start + 1));
+            ConfigEntry entry = path.isPresent() ? path.get() : parse(whole.toString(), origin);
             Integer former = linesByKey.put(entry.key(), start + 1);
             if (former != null) {
                 throw new ConfigException(
@@ -63,6 +76,25 @@ final class ConfigFile {
         return backslashes % 2 == 1;
     }
 
+    /** Returns the entry of a path with single backslashes, which {@link Properties} would take for escapes. */
+    private static Optional<ConfigEntry> windowsPath(String line, String origin) {
+        Matcher setting = SETTING.matcher(line);
+        if (!setting.matches() || ConfigKey.named(setting.group(1)).filter(key -> key.rule().isPath()).isEmpty()) {
+            return Optional.empty();
+        }
+        String path = SettingText.value(setting.group(2));
+        if (!DRIVE.matcher(path).lookingAt() && !ESCAPE.matcher(path).replaceAll("").contains("\\")) {
+            return Optional.empty();
+        }
+        String literal;
+        try {
+            literal = parse(line, origin).literal();
+        } catch (ConfigException e) {
+            literal = path;
+        }
+        return Optional.of(new ConfigEntry(setting.group(1), path, literal, origin));
+    }
+
     private static ConfigEntry parse(String text, String origin) throws ConfigException {
         Properties one = new Properties();
         try {
@@ -71,21 +103,13 @@ final class ConfigFile {
             throw new ConfigException("malformed line: " + origin, e);
         }
         String key = one.stringPropertyNames().iterator().next();
-        return new ConfigEntry(key, unquoted(one.getProperty(key).strip()), origin);
-    }
-
-    private static String unquoted(String value) {
-        return isQuoted(value) ? value.substring(1, value.length() - 1) : value;
-    }
-
-    private static boolean isQuoted(String value) {
-        char first = value.isEmpty() ? 0 : value.charAt(0);
-        return value.length() > 1 && (first == '"' || first == '\'') && value.charAt(value.length() - 1) == first;
+        String value = one.getProperty(key).strip();
+        String literal = value.matches("(?s)([\"']).*\\1") ? value.substring(1, value.length() - 1) : value;
+        return new ConfigEntry(SettingText.strip(key), SettingText.value(value), literal, origin);
     }
 
     /** Quotes and escapes a value for a configuration file. */
     static String escape(String value) {
-        boolean needsQuotes = isQuoted(value) || !value.equals(value.strip());
-        return (needsQuotes ? '"' + value + '"' : value).replace("\\", "\\\\");
+        return SettingText.quote(value).replace("\\", "\\\\");
     }
 }

@@ -1,5 +1,7 @@
 package io.epona.server.config;
 
+import java.io.File;
+import io.epona.server.text.SettingText;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Wildcards;
@@ -76,8 +78,8 @@ public final class ServerConfiguration {
     private void addEntry(ConfigEntry entry, boolean isOverride) throws ConfigException {
         Optional<ConfigKey> known = ConfigKey.named(entry.key());
         if (known.isPresent()) {
-            values.put(
-                    known.get(), checked(entry.key(), entry.value(), known.get().rule(), entry.origin()));
+            ConfigValueRule rule = known.get().rule();
+            values.put(known.get(), checked(entry.key(), rule.isPath() ? path(entry) : entry.value(), rule, entry.origin()));
             return;
         }
         int lastDot = entry.key().lastIndexOf('.');
@@ -102,6 +104,17 @@ public final class ServerConfiguration {
         rules.get(pattern).put(key.get(), value);
     }
 
+    /** Earlier releases took paths literally. Reading one differently now would leave the broker's messages behind. */
+    private String path(ConfigEntry entry) {
+        String meant = SettingText.expandHome(entry.value());
+        if (meant.equals(entry.literal()) || entry.literal().isEmpty() || !new File(entry.literal()).exists()) {
+            return meant;
+        }
+        warnings.add("path exists as it is written, and is used instead of the one that was probably meant: used="
+                + entry.literal() + " meant=" + meant + " " + entry.origin());
+        return entry.literal();
+    }
+
     /** Adds a rule at the end or, if it is an override, before the first broader rule, which would hide it. */
     private void addRule(String pattern, boolean isOverride) {
         Map<String, Map<DestinationConfigKey, Value>> later = new LinkedHashMap<>();
@@ -117,7 +130,11 @@ public final class ServerConfiguration {
 
     /** @param choices what the error says if no candidate is near */
     private static ConfigException unknown(ConfigEntry entry, Stream<String> candidates, String choices) {
-        String hint = TypoCorrection.to(entry.key(), candidates.toList())
+        String hint = Arrays.stream(ConfigKey.values())
+                .filter(key -> ConfigEnvironment.variable(key).equals(entry.key()))
+                .map(ConfigKey::key)
+                .findFirst()
+                .or(() -> TypoCorrection.to(entry.key(), candidates.toList()))
                 .map(nearest -> " nearest=" + nearest)
                 .orElse(choices);
         return new ConfigException("unknown key: key=" + entry.key() + hint + " " + entry.origin());
@@ -141,7 +158,8 @@ public final class ServerConfiguration {
      */
     public ServerConfiguration override(ConfigKey key, Object value) throws ConfigException {
         if (value != null) {
-            Value checked = checked(key.key(), value.toString(), key.rule(), "from=commandLine");
+            String text = key.rule().isPath() ? SettingText.expandHome(value.toString()) : value.toString();
+            Value checked = checked(key.key(), text, key.rule(), "from=commandLine");
             values.put(key, new Value(checked.text(), "command line"));
         }
         return this;

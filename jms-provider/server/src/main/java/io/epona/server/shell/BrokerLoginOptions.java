@@ -1,5 +1,6 @@
 package io.epona.server.shell;
 
+import io.epona.server.text.SettingText;
 import io.epona.protocol.EponaUri;
 import java.io.Console;
 import java.io.IOException;
@@ -50,7 +51,7 @@ public final class BrokerLoginOptions {
      */
     public static Optional<String> environmentUrl() {
         Optional<String> value =
-                Optional.ofNullable(System.getenv(URL_VARIABLE)).filter(text -> !text.isEmpty());
+                Optional.of(SettingText.variable(URL_VARIABLE)).filter(text -> !text.isEmpty());
         try {
             value.ifPresent(EponaUri::parse);
         } catch (IllegalArgumentException e) {
@@ -78,14 +79,14 @@ public final class BrokerLoginOptions {
             return null;
         }
         String variable = System.getenv(PASSWORD_VARIABLE);
-        String variableFile = System.getenv(PASSWORD_VARIABLE + "_FILE");
+        String variableFile = SettingText.variable(PASSWORD_VARIABLE + "_FILE");
         Console console = System.console();
         if (passwordFile != null) {
             return PasswordReader.ofFile(passwordFile);
         } else if (variable != null) {
             return variable;
-        } else if (variableFile != null && !variableFile.isEmpty()) {
-            return PasswordReader.ofFile(Path.of(variableFile));
+        } else if (!variableFile.isEmpty()) {
+            return PasswordReader.ofFile(SettingText.path(variableFile));
         } else if (console != null) {
             return PasswordReader.ofConsole(console, "Password for " + user);
         }

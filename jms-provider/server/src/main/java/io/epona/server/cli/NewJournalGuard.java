@@ -1,0 +1,107 @@
+package io.epona.server.cli;
+
+import io.epona.broker.backup.DataDirectoryRestore;
+import io.epona.journal.segment.SegmentHeader;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks a data directory that has no journal yet. A broker that starts empty in the wrong directory looks healthy, and
+ * accepts messages that must later be merged with the real ones.
+ *
+ * <p>The operator overrides a refusal by creating the {@code journal} directory. Unlike a setting, that cannot stay in force
+ * for the next mistake.
+ */
+final class NewJournalGuard {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NewJournalGuard.class);
+    private static final String JOURNAL = "journal";
+
+    /** In this order: a quote, blank or separator at an end; a comment; a variable; a Windows path; a control character. */
+    private static final Pattern MISREAD = Pattern.compile("^[~=\"'`\\p{Pi}\\p{Z}]|[,;\"'`\\p{Pf}\\p{Z}]$"
+            + "|\\s#(?!\\d)|\\$[{(A-Z]|\\{\\{|%\\w+%|^[A-Za-z]:|\\\\|[\\p{Cc}\\uFEFF]");
+
+    private NewJournalGuard() {}
+
+    /** Warns if the broker is about to create a journal, and fails if that is evidently a mistake. */
+    static void check(ServerConfiguration configuration) throws CommandFailedException {
+        if (configuration.flag(ConfigKey.MEMORY)) {
+            return;
+        }
+        Path data = Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
+        // The broker itself rejects a directory that is unusable.
+        if (hasJournal(data) || Files.isRegularFile(data) || DataDirectoryRestore.whyUnusable(data).isPresent()) {
+            return;
+        }
+        // A node that has run here before is in the middle of a resync, or waits for one.
+        boolean isIntended = Files.exists(data.resolve(JOURNAL)) || Files.exists(data.resolve("cluster.lock"));
+        Optional<String> mistake = isIntended ? Optional.empty() : findMistake(data, configuration);
+        if (mistake.isPresent()) {
+            throw new CommandFailedException(
+                    CliExitCode.START_REFUSED,
+                    "refusing to create a new, empty journal, because " + mistake.get() + " directory=" + data
+                            + ". Correct the setting data or, to start without messages, create the directory "
+                            + data.resolve(JOURNAL),
+                    null);
+        } else if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
+            LOGGER.warn(
+                    "no journal found; this node copies another's, or starts a NEW, EMPTY cluster if no node has one:"
+                            + " directory={}",
+                    data);
+        } else {
+            LOGGER.warn(
+                    "no journal found, creating a NEW, EMPTY one; if this broker should have messages, stop it and check"
+                            + " the setting data and the volume: directory={}",
+                    data);
+        }
+    }
+
+    private static Optional<String> findMistake(Path data, ServerConfiguration configuration) {
+        for (Path missing = data; missing.getParent() != null && Files.notExists(missing); missing = missing.getParent()) {
+            if (MISREAD.matcher(missing.getFileName().toString()).find()) {
+                return Optional.of("the path looks misread: name=" + missing.getFileName());
+            }
+        }
+        Stream<Path> nested = Stream.of(data.getParent(), data.resolve(ConfigKey.DATA.defaultText()));
+        return Stream.concat(nested, suspectSiblings(data, configuration))
+                .filter(other -> other != null && hasJournal(other))
+                .findFirst()
+                .map(other -> "a nearby directory has one: found=" + other);
+    }
+
+    /**
+     * Brokers may run side by side, so a sibling counts only if nobody has chosen this directory, or if the two names are
+     * easily confused. A node is emptied on purpose, often by moving its directory aside, and then resyncs.
+     */
+    private static Stream<Path> suspectSiblings(Path data, ServerConfiguration configuration) {
+        boolean isUnnamed = configuration.isDefault(ConfigKey.DATA) && !configuration.has(ConfigKey.CLUSTER_MEMBERS);
+        return Stream.ofNullable(data.getParent())
+                .flatMap(NewJournalGuard::list)
+                .filter(other -> isUnnamed || spelling(other).equals(spelling(data.toFile())))
+                .map(File::toPath);
+    }
+
+    /** Ignores case and punctuation, except between digits: {@code node-1-1} is not {@code node-11}. */
+    private static String spelling(File directory) {
+        return directory.getName().toLowerCase(Locale.ROOT).replaceAll("(?<!\\d)[\\p{Punct}\\s]|[\\p{Punct}\\s](?!\\d)", "");
+    }
+
+    private static boolean hasJournal(Path data) {
+        return list(data.resolve(JOURNAL)).map(File::getName).anyMatch(SegmentHeader::isFileName);
+    }
+
+    /** Empty if the directory is missing or unreadable. */
+    private static Stream<File> list(Path directory) {
+        return Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of).sorted();
+    }
+}
