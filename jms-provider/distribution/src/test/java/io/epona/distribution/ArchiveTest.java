@@ -1,7 +1,5 @@
 package io.epona.distribution;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unpacks the archive and uses it, with nothing but Java, from a directory that has a space in its name. */
 class ArchiveTest {
@@ -99,7 +99,8 @@ class ArchiveTest {
 
     @Test
     void shouldHandOptionsToTheJvm() throws IOException, InterruptedException {
-        Map<String, String> variables = Map.of("EPONA_JAVA_OPTS", "\"-Dslf4j.internal.verbosity=ERROR -showversion\" # as in an env file\r");
+        Map<String, String> variables =
+                Map.of("EPONA_JAVA_OPTS", "\"-Dslf4j.internal.verbosity=ERROR -showversion\" # as in an env file\r");
         try (ShellCommand version = ShellCommand.start(scratch, variables, epona, "--version")) {
             assertEquals(0, version.exitCode());
             assertTrue(version.err().toString().contains("version \""), () -> "stderr=" + version.err());
@@ -213,8 +214,10 @@ class ArchiveTest {
             Path settings = Files.writeString(
                     scratch.resolve("node.properties"), "\uFEFF" + members, StandardCharsets.UTF_16LE);
             try (ShellCommand node = isInVariable
-                    ? ShellCommand.start(scratch, Map.of("EPONA_CONFIG", "'" + settings + "'\r"), epona, "run", "--port", "0")
-                    : ShellCommand.start(scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
+                    ? ShellCommand.start(
+                            scratch, Map.of("EPONA_CONFIG", "'" + settings + "'\r"), epona, "run", "--port", "0")
+                    : ShellCommand.start(
+                            scratch, Map.of(), epona, "run", "--port", "0", "--config", settings.toString())) {
                 assertNotEquals(0, node.exitCode());
                 assertTrue(
                         node.err().toString().contains("cannot listen for other nodes"), () -> "stderr=" + node.err());

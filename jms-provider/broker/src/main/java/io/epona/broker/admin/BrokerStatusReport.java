@@ -1,10 +1,10 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DequeueCounters;
 import io.epona.broker.flow.FlowControl;
+import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.report.Report;
@@ -65,7 +65,7 @@ final class BrokerStatusReport implements Report {
             "lastScrubMs",
             "reloadError",
             "suspectDenyRule",
-"lastBackupMs");
+            "lastBackupMs");
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
@@ -90,7 +90,7 @@ final class BrokerStatusReport implements Report {
         this.access = access;
         this.connections = sources.connections();
         this.log = sources.log();
-this.journal = log.journal();
+        this.journal = log.journal();
         this.clock = clock;
         this.startedMs = clock.time();
     }
@@ -159,6 +159,6 @@ this.journal = log.journal();
                 damage.lastScrubMs(),
                 access.reloadError(),
                 access.users().suspectDenial(),
-log.lastBackupMs());
+                log.lastBackupMs());
     }
 }

@@ -1,6 +1,5 @@
 package io.epona.broker.backup;
 
-import io.epona.protocol.wire.BackupCompletedDecoder;
 import io.epona.broker.inbound.ClientRequestHandler;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -16,6 +15,7 @@ import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.wire.BackupBegunEncoder;
+import io.epona.protocol.wire.BackupCompletedDecoder;
 import io.epona.protocol.wire.BackupReadEncoder;
 import io.epona.protocol.wire.BeginBackupDecoder;
 import io.epona.protocol.wire.EndBackupDecoder;
@@ -85,7 +85,8 @@ public final class BackupRequestHandler implements ClientRequestHandler {
                 responses.readOnly(connection, caller.request(), () -> end(caller, snapshot));
             }
             case BackupCompletedDecoder.TEMPLATE_ID -> {
-                BackupCompletedDecoder completed = new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, frame);
+                BackupCompletedDecoder completed =
+                        new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, frame);
                 Caller caller = new Caller(connection, completed.request());
                 long timeMs = completed.timeMs();
                 responses.readOnly(connection, caller.request(), () -> complete(caller, timeMs));

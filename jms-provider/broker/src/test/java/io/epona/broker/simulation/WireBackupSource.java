@@ -1,11 +1,11 @@
 package io.epona.broker.simulation;
 
-import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.broker.backup.BackupSource;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.wire.BackupBegunDecoder;
+import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.protocol.wire.BackupReadDecoder;
 import io.epona.protocol.wire.BeginBackupEncoder;
 import io.epona.protocol.wire.CreateDestinationEncoder;
@@ -65,8 +65,12 @@ final class WireBackupSource implements BackupSource {
 
     @Override
     public void complete(long timeMs) {
-        wire.ask(request -> new BackupCompletedEncoder().wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
-                        .request(request).timeMs(timeMs).limit()).accepted();
+        wire.ask(request -> new BackupCompletedEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .timeMs(timeMs)
+                        .limit())
+                .accepted();
     }
 
     /** Appends garbage to the log, which makes compaction work: a schedule, which no limit blocks, and its deletion. */

@@ -1,6 +1,5 @@
 package io.epona.jms.link;
 
-import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
@@ -8,6 +7,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.protocol.wire.BeginBackupEncoder;
 import io.epona.protocol.wire.EndBackupEncoder;
 import io.epona.protocol.wire.ReadBackupEncoder;
@@ -70,8 +70,14 @@ public final class BackupRequestSender {
     /** Reports the snapshot time of a backup that is verified and durable. An older broker is not told. */
     public void complete(long timeMs) throws JMSException {
         if (link.protocolVersion() >= Protocol.BACKUP_COMPLETED_VERSION) {
-            call("complete backup", request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
-                    + new BackupCompletedEncoder().wrapAndApplyHeader(buffer, offset, header).request(request).timeMs(timeMs).encodedLength());
+            call(
+                    "complete backup",
+                    request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
+                            + new BackupCompletedEncoder()
+                                    .wrapAndApplyHeader(buffer, offset, header)
+                                    .request(request)
+                                    .timeMs(timeMs)
+                                    .encodedLength());
         }
     }
 

@@ -1,7 +1,5 @@
 package io.epona.server.cli;
 
-import java.nio.file.Path;
-import io.epona.server.text.SettingText;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.transport.Transports;
 import io.epona.server.LogConfigurator;
@@ -26,10 +24,12 @@ import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.subscription.SubscriptionsCommand;
+import io.epona.server.text.SettingText;
 import io.epona.server.transaction.TxCommand;
 import io.epona.server.user.UsersCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

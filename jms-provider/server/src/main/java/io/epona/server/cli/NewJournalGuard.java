@@ -40,7 +40,9 @@ final class NewJournalGuard {
         }
         Path data = Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
         // The broker itself rejects a directory that is unusable.
-        if (hasJournal(data) || Files.isRegularFile(data) || DataDirectoryRestore.whyUnusable(data).isPresent()) {
+        if (hasJournal(data)
+                || Files.isRegularFile(data)
+                || DataDirectoryRestore.whyUnusable(data).isPresent()) {
             return;
         }
         // A node that has run here before is in the middle of a resync, or waits for one.
@@ -67,7 +69,9 @@ final class NewJournalGuard {
     }
 
     private static Optional<String> findMistake(Path data, ServerConfiguration configuration) {
-        for (Path missing = data; missing.getParent() != null && Files.notExists(missing); missing = missing.getParent()) {
+        for (Path missing = data;
+                missing.getParent() != null && Files.notExists(missing);
+                missing = missing.getParent()) {
             if (MISREAD.matcher(missing.getFileName().toString()).find()) {
                 return Optional.of("the path looks misread: name=" + missing.getFileName());
             }
@@ -93,7 +97,10 @@ final class NewJournalGuard {
 
     /** Ignores case and punctuation, except between digits: {@code node-1-1} is not {@code node-11}. */
     private static String spelling(File directory) {
-        return directory.getName().toLowerCase(Locale.ROOT).replaceAll("(?<!\\d)[\\p{Punct}\\s]|[\\p{Punct}\\s](?!\\d)", "");
+        return directory
+                .getName()
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("(?<!\\d)[\\p{Punct}\\s]|[\\p{Punct}\\s](?!\\d)", "");
     }
 
     private static boolean hasJournal(Path data) {
@@ -102,6 +109,8 @@ final class NewJournalGuard {
 
     /** Empty if the directory is missing or unreadable. */
     private static Stream<File> list(Path directory) {
-        return Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of).sorted();
+        return Stream.ofNullable(directory.toFile().listFiles())
+                .flatMap(Stream::of)
+                .sorted();
     }
 }

@@ -1,6 +1,5 @@
 package io.epona.server.cli;
 
-import io.epona.server.text.SettingText;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.QuantityUnit;
@@ -13,6 +12,7 @@ import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
+import io.epona.server.text.SettingText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;

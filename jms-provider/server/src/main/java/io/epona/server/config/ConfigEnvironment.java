@@ -1,8 +1,8 @@
 package io.epona.server.config;
 
-import io.epona.server.text.SettingText;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.TypoCorrection;
+import io.epona.server.text.SettingText;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -59,7 +59,8 @@ final class ConfigEnvironment {
     ConfigEnvironment(Map<String, String> variables) {
         variables.forEach((written, value) -> {
             // Some readers of env files leave a byte order mark, "export" or the blank before "=" in the name.
-            String name = written.contains(PREFIX) ? SettingText.strip(written).replaceFirst("^export\\s+", "") : written;
+            String name =
+                    written.contains(PREFIX) ? SettingText.strip(written).replaceFirst("^export\\s+", "") : written;
             if (name.startsWith(PREFIX)
                     && (name.equals(written) || !variables.containsKey(name))
                     && !SettingText.value(value).isBlank()
@@ -99,7 +100,8 @@ final class ConfigEnvironment {
             int at = item.indexOf('=');
             if (at > 0) {
                 String key = list.get().key() + item.substring(0, at).strip();
-                entries.add(ConfigEntry.of(key, item.substring(at + 1), list.get().origin()));
+                entries.add(
+                        ConfigEntry.of(key, item.substring(at + 1), list.get().origin()));
             } else if (!item.isBlank()) {
                 throw new ConfigException("per-destination setting must be pattern.key=value: setting=" + item.strip()
                         + " " + list.get().origin());
@@ -125,7 +127,8 @@ final class ConfigEnvironment {
         }
         String origin = "variable=" + name + FILE;
         try {
-            String text = namesFile ? file : String.join("\n", TextLineReader.all(SettingText.path(SettingText.value(file))));
+            String text =
+                    namesFile ? file : String.join("\n", TextLineReader.all(SettingText.path(SettingText.value(file))));
             return Optional.of(ConfigEntry.of(key, text, origin));
         } catch (IOException | InvalidPathException e) {
             throw new ConfigException("file cannot be read: " + origin + " file=" + file + " cause=" + e, e);

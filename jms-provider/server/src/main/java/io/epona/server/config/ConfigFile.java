@@ -1,10 +1,7 @@
 package io.epona.server.config;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import io.epona.server.text.SettingText;
 import io.epona.protocol.text.TextLineReader;
+import io.epona.server.text.SettingText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UTFDataFormatException;
@@ -13,7 +10,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads a file in {@link Properties} format, and records the line of each key. Unlike {@code Properties}, it reads
@@ -79,11 +79,15 @@ final class ConfigFile {
     /** Returns the entry of a path with single backslashes, which {@link Properties} would take for escapes. */
     private static Optional<ConfigEntry> windowsPath(String line, String origin) {
         Matcher setting = SETTING.matcher(line);
-        if (!setting.matches() || ConfigKey.named(setting.group(1)).filter(key -> key.rule().isPath()).isEmpty()) {
+        if (!setting.matches()
+                || ConfigKey.named(setting.group(1))
+                        .filter(key -> key.rule().isPath())
+                        .isEmpty()) {
             return Optional.empty();
         }
         String path = SettingText.value(setting.group(2));
-        if (!DRIVE.matcher(path).lookingAt() && !ESCAPE.matcher(path).replaceAll("").contains("\\")) {
+        if (!DRIVE.matcher(path).lookingAt()
+                && !ESCAPE.matcher(path).replaceAll("").contains("\\")) {
             return Optional.empty();
         }
         String literal;

@@ -44,7 +44,11 @@ public enum ConfigKey {
             ConfigValueRule.flag(),
             "also serve `/metrics` on the probe port, without authentication"),
     /** Directory. */
-    DATA("data", "epona-data", ConfigValueRule.path(), "data directory, [created](../operations/installation.md#a-new-journal) if missing"),
+    DATA(
+            "data",
+            "epona-data",
+            ConfigValueRule.path(),
+            "data directory, [created](../operations/installation.md#a-new-journal) if missing"),
     /** In-memory mode. */
     MEMORY("memory", "false", ConfigValueRule.flag(), "keep everything in memory and ignore `data`"),
     /** Default durability level. */

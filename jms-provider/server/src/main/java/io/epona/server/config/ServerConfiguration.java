@@ -1,12 +1,12 @@
 package io.epona.server.config;
 
-import java.io.File;
-import io.epona.server.text.SettingText;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Wildcards;
 import io.epona.protocol.text.QuantityUnit;
 import io.epona.server.TypoCorrection;
+import io.epona.server.text.SettingText;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,7 +79,9 @@ public final class ServerConfiguration {
         Optional<ConfigKey> known = ConfigKey.named(entry.key());
         if (known.isPresent()) {
             ConfigValueRule rule = known.get().rule();
-            values.put(known.get(), checked(entry.key(), rule.isPath() ? path(entry) : entry.value(), rule, entry.origin()));
+            values.put(
+                    known.get(),
+                    checked(entry.key(), rule.isPath() ? path(entry) : entry.value(), rule, entry.origin()));
             return;
         }
         int lastDot = entry.key().lastIndexOf('.');

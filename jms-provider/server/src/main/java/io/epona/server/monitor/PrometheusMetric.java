@@ -275,7 +275,11 @@ public enum PrometheusMetric {
             "lastScrubMs",
             "Unix time at which the last scrub finished; 0 if there was none"),
     /** Last backup. */
-    LAST_BACKUP(MetricScope.BROKER, "last_backup_time_seconds", "lastBackupMs", "Unix time of the last backup that was completed since the broker started serving; 0 if there was none"),
+    LAST_BACKUP(
+            MetricScope.BROKER,
+            "last_backup_time_seconds",
+            "lastBackupMs",
+            "Unix time of the last backup that was completed since the broker started serving; 0 if there was none"),
     /** Start. */
     STARTED(MetricScope.BROKER, "start_time_seconds", "startedMs", "Unix time at which the broker started"),
 

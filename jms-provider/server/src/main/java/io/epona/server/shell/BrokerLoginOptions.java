@@ -1,7 +1,7 @@
 package io.epona.server.shell;
 
-import io.epona.server.text.SettingText;
 import io.epona.protocol.EponaUri;
+import io.epona.server.text.SettingText;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,8 +50,7 @@ public final class BrokerLoginOptions {
      * @throws IllegalArgumentException if it is not a valid connection URI
      */
     public static Optional<String> environmentUrl() {
-        Optional<String> value =
-                Optional.of(SettingText.variable(URL_VARIABLE)).filter(text -> !text.isEmpty());
+        Optional<String> value = Optional.of(SettingText.variable(URL_VARIABLE)).filter(text -> !text.isEmpty());
         try {
             value.ifPresent(EponaUri::parse);
         } catch (IllegalArgumentException e) {

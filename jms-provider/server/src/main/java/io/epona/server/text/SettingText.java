@@ -1,11 +1,11 @@
 package io.epona.server.text;
 
-import java.util.stream.IntStream;
-import java.util.Objects;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Reads a value as a shell would have. No shell sees a configuration file, {@code docker run --env-file} or a manifest,
@@ -35,7 +35,11 @@ public final class SettingText {
         if (!quoted.matches()) {
             return strip(COMMENT.matcher(strip(text)).replaceAll(""));
         }
-        return IntStream.rangeClosed(1, quoted.groupCount()).mapToObj(quoted::group).filter(Objects::nonNull).findFirst().orElseThrow();
+        return IntStream.rangeClosed(1, quoted.groupCount())
+                .mapToObj(quoted::group)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Removes the blanks around a text. */

@@ -34,7 +34,8 @@ class NewJournalGuardTest {
     }
 
     private static String refusal(ServerConfiguration settings) {
-        return assertThrows(CommandFailedException.class, () -> NewJournalGuard.check(settings)).getMessage();
+        return assertThrows(CommandFailedException.class, () -> NewJournalGuard.check(settings))
+                .getMessage();
     }
 
     private static void assertStarts(ServerConfiguration settings) {
@@ -42,7 +43,15 @@ class NewJournalGuardTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'',", "a, a/b", "a, a/journal/../b", "a/epona-data, a", "epona-data.old,", "restored,", "epona-data, Epona_Data"})
+    @CsvSource({
+        "'',",
+        "a, a/b",
+        "a, a/journal/../b",
+        "a/epona-data, a",
+        "epona-data.old,",
+        "restored,",
+        "epona-data, Epona_Data"
+    })
     void shouldRefuseNearAJournalUntilTheOperatorCreatesTheDirectory(String existing, String data) throws Exception {
         createJournal(existing);
         ServerConfiguration settings = settings(data);
@@ -61,7 +70,15 @@ class NewJournalGuardTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, b", "node-1, node-2", "node-1-1, node-11", "epona-data, other", "other, epona-data", "a/old, a", "a, a/b/c"})
+    @CsvSource({
+        "a, b",
+        "node-1, node-2",
+        "node-1-1, node-11",
+        "epona-data, other",
+        "other, epona-data",
+        "a/old, a",
+        "a, a/b/c"
+    })
     void shouldStartBesideAnotherBrokerInADirectoryThatWasNamed(String existing, String data) throws Exception {
         createJournal(existing);
 
@@ -79,8 +96,25 @@ class NewJournalGuardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\"/volume\"", "'volume", "~epona/data", "$HOME/data", "${DATA}", "$(DATA)", "%APPDATA%/epona",
-        "C:/epona", "C:\\epona", ".\\data", "data\r", "data ", "data;", "=/data", "data # SSD", "{{ .Values.data }}"})
+    @ValueSource(
+            strings = {
+                "\"/volume\"",
+                "'volume",
+                "~epona/data",
+                "$HOME/data",
+                "${DATA}",
+                "$(DATA)",
+                "%APPDATA%/epona",
+                "C:/epona",
+                "C:\\epona",
+                ".\\data",
+                "data\r",
+                "data ",
+                "data;",
+                "=/data",
+                "data # SSD",
+                "{{ .Values.data }}"
+            })
     void shouldRefuseAMisreadPathUnlessItExists(String data) throws Exception {
         assertTrue(refusal(settings(data)).contains("the path looks misread"));
         assertFalse(Files.exists(directory.resolve(data)));
@@ -90,7 +124,8 @@ class NewJournalGuardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"my data", "o'brien", "disk #1", "PROGRA~1/data", "2026-12-26T03:00", "st\u00e4lle", "100%"})
+    @ValueSource(
+            strings = {"my data", "o'brien", "disk #1", "PROGRA~1/data", "2026-12-26T03:00", "st\u00e4lle", "100%"})
     void shouldAcceptUnusualNames(String data) throws Exception {
         assertStarts(settings(data));
     }

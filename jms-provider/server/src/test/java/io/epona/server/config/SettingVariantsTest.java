@@ -67,7 +67,8 @@ class SettingVariantsTest {
         assertEquals(1, read.integer(ConfigKey.PORT));
         assertEquals(meant, ofFile(String.join("\n", read.lines())).text(ConfigKey.DATA));
         assertEquals(meant, ofVariable("EPONA_DATA", written).text(ConfigKey.DATA));
-        assertEquals(meant, ofVariable("EPONA_DATA_FILE", "'" + file(written) + "'").text(ConfigKey.DATA));
+        assertEquals(
+                meant, ofVariable("EPONA_DATA_FILE", "'" + file(written) + "'").text(ConfigKey.DATA));
     }
 
     @Test
@@ -78,7 +79,8 @@ class SettingVariantsTest {
     @ParameterizedTest
     @ValueSource(strings = {"export %s", "\uFEFF%s", "%s ", "\u00A0%s\u00A0"})
     void shouldReadANameWithWhatSurroundsIt(String form) throws Exception {
-        assertEquals(1, ofFile("host=a\n" + form.formatted("port") + "='1' # one").integer(ConfigKey.PORT));
+        assertEquals(
+                1, ofFile("host=a\n" + form.formatted("port") + "='1' # one").integer(ConfigKey.PORT));
         assertEquals(1, ofVariable(form.formatted("EPONA_PORT"), "'1' # one").integer(ConfigKey.PORT));
     }
 
@@ -100,19 +102,23 @@ class SettingVariantsTest {
 
     @Test
     void shouldNameTheKeyForAVariableInTheFile() {
-        String error = assertThrows(ConfigException.class, () -> ofFile("export EPONA_HTTP_PORT=1")).getMessage();
+        String error = assertThrows(ConfigException.class, () -> ofFile("export EPONA_HTTP_PORT=1"))
+                .getMessage();
 
         assertTrue(error.startsWith("unknown key: key=EPONA_HTTP_PORT nearest=http.port "), error);
     }
 
     @Test
     void shouldExpandTheHomeDirectoryInAnOption() throws Exception {
-        assertEquals(HOME + "/a", ServerConfiguration.defaults().override(ConfigKey.DATA, "~/a").text(ConfigKey.DATA));
+        assertEquals(
+                HOME + "/a",
+                ServerConfiguration.defaults().override(ConfigKey.DATA, "~/a").text(ConfigKey.DATA));
     }
 
     @Test
     void shouldKeepADirectoryThatWasCreatedUnderTheLiteralName() throws Exception {
-        String literal = Files.createDirectory(directory.resolve("data # the SSD")).toString();
+        String literal =
+                Files.createDirectory(directory.resolve("data # the SSD")).toString();
 
         for (ServerConfiguration read : List.of(ofFile("data=" + literal), ofVariable("EPONA_DATA", literal))) {
             assertEquals(literal, read.text(ConfigKey.DATA));

@@ -1,8 +1,5 @@
 package io.epona.server.backup;
 
-import io.epona.server.monitor.BrokerStatusSnapshot;
-import io.epona.jms.admin.EponaAdmin;
-import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,7 +15,9 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.backup.BackupDirectoryLock;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliRun;
+import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Ports;
 import jakarta.jms.JMSConsumer;
@@ -33,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -97,7 +97,8 @@ class BackupCommandsTest {
 
             String result = succeed("backup", directory.resolve("next"), "--url", other.uri());
 
-            assertEquals(Instant.parse(result.replaceAll(".* time=(\\S+) .*", "$1")).toEpochMilli(), lastBackupMs(other));
+            assertEquals(
+                    Instant.parse(result.replaceAll(".* time=(\\S+) .*", "$1")).toEpochMilli(), lastBackupMs(other));
         }
     }
 
