@@ -20,30 +20,46 @@ final class SubscriberBacklog implements BackpressureSource {
     private long rate;
     private long peakRate;
 
+    /** Whether the subscriber consumed nothing in the previous interval, so that the rate is from the current one. */
+    private boolean isFirstInterval;
+
     SubscriberBacklog(MessageQueue queue, long nowNs) {
         this.queue = queue;
         this.intervalStartNs = nowNs;
     }
 
     void onAcknowledged(long count, long nowNs) {
-        acknowledgedCount += count;
         measure(nowNs);
+        if (rate == 0) {
+            intervalStartNs = nowNs;
+            isFirstInterval = true;
+        }
+        acknowledgedCount += count;
+        if (isFirstInterval) {
+            // A publisher that is not slowed down for a whole interval builds a backlog of many seconds.
+            rate = rateOver(Math.max(nowNs - intervalStartNs, INTERVAL_NS / ALLOWED_PER_INTERVAL));
+        }
         bottleneck.onConsumed(count, count * queue.averageLength());
     }
 
     private void measure(long nowNs) {
         long passedNs = nowNs - intervalStartNs;
         if (passedNs >= INTERVAL_NS) {
-            rate = (long) ((double) acknowledgedCount * INTERVAL_NS / passedNs);
+            rate = rateOver(passedNs);
             peakRate = Math.max(peakRate, rate);
             acknowledgedCount = 0;
             intervalStartNs = nowNs;
+            isFirstInterval = false;
         }
+    }
+
+    private long rateOver(long passedNs) {
+        return (long) ((double) acknowledgedCount * INTERVAL_NS / passedNs);
     }
 
     /** How fast the subscriber can consume. The current rate of one that keeps up is only that of its publishers. */
     long capacity() {
-        return queue.messageCount() > MIN_ALLOWED ? rate : peakRate;
+        return queue.messageCount() > MIN_ALLOWED ? rate : Math.max(rate, peakRate);
     }
 
     long allowedCount() {

@@ -63,6 +63,20 @@ class LaggingConsumerTest {
     }
 
     @Test
+    void shouldThrottleFromTheSubscribersFirstAcknowledgement() throws Exception {
+        subscriber = SteppedTestConsumer.ofTopic(core, "news", "");
+        publisher.sendUnconfirmed(NEWS, 300);
+        step(1);
+
+        int sent = 0;
+        for (int i = 0; i < 10; i++) {
+            sent += publisher.sendUnconfirmed(NEWS, ALL);
+        }
+
+        assertTrue(sent <= WINDOW / NEWS.length + 1, "sent=" + sent);
+    }
+
+    @Test
     void shouldKeepTheBacklogShortAndTheSubscriberBusy() throws Exception {
         exhaustWindow();
         while (backlog > SubscriberBacklog.MIN_ALLOWED) {

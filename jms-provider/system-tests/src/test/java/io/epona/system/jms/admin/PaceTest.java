@@ -71,14 +71,7 @@ class PaceTest extends JmsTest {
                 publish();
             }
 
-            // A throttled publisher gets credit for half of what is consumed, so the backlog of that first moment
-            // shrinks while it keeps publishing. Beside an unthrottled one it grows.
-            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3L * TIMEOUT_MS);
             long waiting = admin.topic("news").messages();
-            while (waiting >= SUBSCRIBERS * COUNT / 2 && System.nanoTime() < deadlineNs) {
-                publish();
-                waiting = admin.topic("news").messages();
-            }
             assertTrue(waiting < SUBSCRIBERS * COUNT / 2, "waiting=" + waiting);
         }
     }
