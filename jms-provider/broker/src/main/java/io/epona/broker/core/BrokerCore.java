@@ -15,6 +15,7 @@ import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.delivery.BacklogIndexUpdater;
 import io.epona.broker.delivery.DeadLetterMover;
 import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.DeliveryScheduler.DequeueHandlers;
 import io.epona.broker.delivery.DeliveryStatistics;
 import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.ExpiredMessageHandler;
@@ -139,8 +140,9 @@ public final class BrokerCore {
                 journal, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
         RedeliveryHandler returns = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
+        DequeueHandlers handlers = new DequeueHandlers(removal, expiry, returns, traffic);
         DeliveryScheduler deliveries = new DeliveryScheduler(
-                log, clock, policies, new DeliveryScheduler.DequeueHandlers(removal, expiry, returns, traffic), reader);
+                log, clock, policies, handlers, reader, state.stores().origins());
         BacklogIndexRegistry backlogs = state.destinations().targets().backlogs();
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);

@@ -60,6 +60,7 @@ public final class DeliveryScheduler {
     private final LongArrayQueue awaitedPositions = new LongArrayQueue();
     private final QueuedMessageReader message;
     private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** Tasks to run when a queue has delivered all that it currently can. */
@@ -77,7 +78,8 @@ public final class DeliveryScheduler {
             EpochClock clock,
             DestinationPolicyResolver policies,
             DequeueHandlers ends,
-            QueuedMessageReader message) {
+            QueuedMessageReader message,
+            RelocationOrigins origins) {
         this.policies = policies;
         this.log = log;
         this.journal = log.journal();
@@ -87,7 +89,8 @@ public final class DeliveryScheduler {
         this.redelivery = ends.returns();
         this.statistics = ends.traffic();
         this.message = message;
-        this.turn = new QueueDispatchTurn(message::read);
+        this.origins = origins;
+        this.turn = new QueueDispatchTurn(message::read, origins::originOf);
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -169,6 +172,7 @@ public final class DeliveryScheduler {
             scheduled.add(queue);
         }
         long durablePosition = journal.durablePosition();
+        origins.onDurable(durablePosition);
         while (!awaitedPositions.isEmpty() && awaitedPositions.peekLong() < durablePosition) {
             awaitedPositions.removeLong();
             scheduled.add(awaitingDurable.poll());

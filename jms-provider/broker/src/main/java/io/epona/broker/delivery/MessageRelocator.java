@@ -19,6 +19,7 @@ public final class MessageRelocator {
     private final SentMessageRouter router;
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
+    private final RelocationOrigins origins;
     private final EncodedMessage encoded = new EncodedMessage();
 
     // The result of the last find. The lists after the first cover only the durable queues.
@@ -38,6 +39,7 @@ public final class MessageRelocator {
         this.router = router;
         this.effects = stores.effects();
         this.references = stores.references();
+        this.origins = stores.origins();
     }
 
     /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */
@@ -131,6 +133,7 @@ public final class MessageRelocator {
     /** @param shares how many entries refer to each message */
     private void repoint(List<Entry> entries, long position, int shares) {
         for (Entry entry : entries) {
+            origins.add(position, entry.chunk().position(entry.index()));
             references.release(entry.chunk(), entry.index());
             entry.chunk().relocate(entry.index(), position, shares);
             references.retain(entry.chunk(), entry.index());

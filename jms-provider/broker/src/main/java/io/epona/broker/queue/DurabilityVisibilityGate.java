@@ -1,9 +1,16 @@
 package io.epona.broker.queue;
 
+import java.util.function.LongUnaryOperator;
+
 /** Hides messages from consumers while they, or the records that enqueued them, are not durable. */
 final class DurabilityVisibilityGate {
+    private final LongUnaryOperator originOf;
     private long durablePosition;
     private long firstWithheld;
+
+    DurabilityVisibilityGate(LongUnaryOperator originOf) {
+        this.originOf = originOf;
+    }
 
     long durablePosition() {
         return durablePosition;
@@ -20,6 +27,7 @@ final class DurabilityVisibilityGate {
     }
 
     boolean hides(long position, long number) {
-        return position >= durablePosition || number >= firstWithheld;
+        return position >= durablePosition && originOf.applyAsLong(position) >= durablePosition
+                || number >= firstWithheld;
     }
 }

@@ -1,5 +1,7 @@
 package io.epona.broker.queue;
 
+import java.util.function.LongUnaryOperator;
+
 /**
  * One dispatch turn of a queue: its limits, and the reasons why it could not deliver more. One instance is reused for
  * all queues.
@@ -7,7 +9,7 @@ package io.epona.broker.queue;
 public final class QueueDispatchTurn {
     private final QueueScanBudget budget = new QueueScanBudget();
     private final QueueEntryFilter isIntact;
-    private final DurabilityVisibilityGate visibility = new DurabilityVisibilityGate();
+    private final DurabilityVisibilityGate visibility;
     private long nowMs;
     private int limit;
     private QueueEntryVisitor onExpired;
@@ -17,11 +19,15 @@ public final class QueueDispatchTurn {
 
     /** Creates a turn that does not verify messages. */
     public QueueDispatchTurn() {
-        this((chunk, index) -> true);
+        this((chunk, index) -> true, LongUnaryOperator.identity());
     }
 
-    /** @param isIntact verifies each message just before delivery, and reports corrupt ones for quarantine */
-    public QueueDispatchTurn(QueueEntryFilter isIntact) {
+    /**
+     * @param isIntact verifies each message just before delivery, and reports corrupt ones for quarantine
+     * @param originOf maps the position of a relocated record to that of its original
+     */
+    public QueueDispatchTurn(QueueEntryFilter isIntact, LongUnaryOperator originOf) {
+        this.visibility = new DurabilityVisibilityGate(originOf);
         this.isIntact = isIntact;
     }
 

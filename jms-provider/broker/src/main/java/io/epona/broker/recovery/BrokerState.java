@@ -2,6 +2,7 @@ package io.epona.broker.recovery;
 
 import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.delivery.MessageStorage;
+import io.epona.broker.delivery.RelocationOrigins;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
@@ -67,7 +68,8 @@ public record BrokerState(
                 new MessageHistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
-                new MessageStorage(effects, references, memory, new PendingCorruptionReports()),
+                new MessageStorage(
+                        effects, references, memory, new PendingCorruptionReports(), new RelocationOrigins()),
                 new DuplicateSendDetector(settings.transactions().producerRetentionMs(), settings.rejectionLimit()),
                 destinations,
                 publisher,
