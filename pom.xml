@@ -82,9 +82,9 @@
         <jackson.version>2.22.3</jackson.version>
         <jms-api.version>3.1.0</jms-api.version>
         <junit.version>5.14.4</junit.version>
-        <lz4.version>1.14.1</lz4.version>
+        <lz4.version>1.16.0</lz4.version>
         <logback.version>1.5.38</logback.version>
-        <netty.version>4.2.18.Final</netty.version>
+        <netty.version>4.2.22.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>
         <sbe.version>1.37.1</sbe.version>

@@ -208,6 +208,7 @@
                                     <includes>
                                         <include>net/jpountz/lz4/*.class</include>
                                         <include>net/jpountz/util/*Utils.class</include>
+                                        <include>net/jpountz/util/*ByteArrays.class</include>
                                         <include>META-INF/maven/**/pom.properties</include>
                                     </includes>
                                     <!-- Epona uses only the block format, in the implementation without JNI and Unsafe. -->

@@ -16,6 +16,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,20 @@ class MessageCompressionTest {
         assertTrue(MessageCompression.isCompressed(wrap(compressed), 0, compressed.length));
         assertTrue(compressed.length < BODY_AT + 100);
         assertArrayEquals(plain, decompress(compressed));
+    }
+
+    @Test
+    void shouldReadABodyThatAnEarlierReleaseStored() {
+        // The length, and the block that lz4-java 1.14.1 wrote.
+        byte[] stored = HexFormat.of()
+                .parseHex("82030000ff13303132333435363738396162636465666768696a736164646c652c627269646c653b"
+                        + "0e00ffff111f780100ff19f003616e642061206c69746572616c207461696c");
+
+        byte[] body = CompressedBody.decompress(stored, 0, stored.length);
+
+        assertEquals(
+                "0123456789abcdefghij" + "saddle,bridle;".repeat(40) + "x".repeat(300) + "and a literal tail",
+                new String(body, StandardCharsets.US_ASCII));
     }
 
     @Test
