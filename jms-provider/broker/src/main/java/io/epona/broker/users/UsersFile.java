@@ -2,6 +2,7 @@ package io.epona.broker.users;
 
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.text.TextLineReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,9 +34,13 @@ public final class UsersFile {
      *     secret
      */
     public static List<User> read(Path file) throws IOException {
+        return parse(file, TextLineReader.all(file));
+    }
+
+    private static List<User> parse(Path file, List<String> lines) {
         Map<String, User> users = new LinkedHashMap<>();
         int number = 0;
-        for (String line : TextLineReader.all(file)) {
+        for (String line : lines) {
             number++;
             if (isBlankOrComment(line)) {
                 continue;
@@ -65,32 +70,54 @@ public final class UsersFile {
 
     /** Adds or replaces a user, and keeps all other lines. Creates the file if it does not exist. */
     public static void add(Path file, User user) throws IOException {
-        List<String> lines = Files.exists(file) ? validLines(file) : new ArrayList<>(List.of(HEADER));
-        String roles = user.roles().isEmpty() ? NO_ROLES : String.join(",", user.roles());
-        String line = user.name() + " " + user.verifier().text() + " " + roles;
-        int index = indexOf(user.name(), lines);
-        if (index < 0) {
-            lines.add(line);
-        } else {
-            lines.set(index, line);
-        }
-        write(file, lines);
+        put(file, user, false);
+    }
+
+    /** Like {@link #add}, but an existing user keeps its roles, and a new one has none. */
+    public static void setVerifier(Path file, String name, ScramVerifier verifier) throws IOException {
+        put(file, new User(name, verifier, Set.of()), true);
+    }
+
+    private static void put(Path file, User user, boolean keepsRoles) throws IOException {
+        SecretFileEditor.edit(file, content -> {
+            List<String> lines = content == null ? new ArrayList<>(List.of(HEADER)) : validLines(file, content);
+            int index = indexOf(user.name(), lines);
+            Set<String> roles =
+                    keepsRoles && index >= 0 ? parse(lines.get(index).strip()).roles() : user.roles();
+            String line = user.name() + " " + user.verifier().text() + " "
+                    + (roles.isEmpty() ? NO_ROLES : String.join(",", roles));
+            if (index < 0) {
+                lines.add(line);
+            } else {
+                lines.set(index, line);
+            }
+            return encode(lines);
+        });
     }
 
     /** Removes a user, and returns whether the user existed. */
     public static boolean remove(Path file, String name) throws IOException {
-        List<String> lines = validLines(file);
-        int index = indexOf(name, lines);
-        if (index >= 0) {
+        // Fails for a missing file before a lock file is created for it.
+        return SecretFileEditor.edit(file.toRealPath(), content -> {
+            List<String> lines = content == null ? List.of() : validLines(file, content);
+            int index = indexOf(name, lines);
+            if (index < 0) {
+                return null;
+            }
             lines.remove(index);
-            write(file, lines);
-        }
-        return index >= 0;
+            return encode(lines);
+        });
     }
 
-    private static List<String> validLines(Path file) throws IOException {
-        read(file);
-        return new ArrayList<>(TextLineReader.all(file));
+    private static List<String> validLines(Path file, byte[] content) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (TextLineReader reader = new TextLineReader(new ByteArrayInputStream(content), "file=" + file)) {
+            for (String line = reader.next(); line != null; line = reader.next()) {
+                lines.add(line);
+            }
+        }
+        parse(file, lines);
+        return lines;
     }
 
     /** Returns -1 if there is no such user. */
@@ -108,8 +135,8 @@ public final class UsersFile {
         return line.isBlank() || line.stripLeading().startsWith("#");
     }
 
-    private static void write(Path file, List<String> lines) throws IOException {
-        AttributePreservingFileWriter.write(file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+    private static byte[] encode(List<String> lines) {
+        return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Whether the file is world-readable; false if the file system has no POSIX permissions. */

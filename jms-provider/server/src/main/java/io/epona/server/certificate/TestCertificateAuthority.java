@@ -1,5 +1,6 @@
 package io.epona.server.certificate;
 
+import io.epona.broker.users.FileEditLock;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,12 +44,16 @@ final class TestCertificateAuthority {
     static TestCertificateAuthority in(Path directory)
             throws IOException, InterruptedException, GeneralSecurityException {
         TestCertificateAuthority authority = new TestCertificateAuthority(Files.createDirectories(directory));
-        if (!Files.exists(authority.store)) {
-            authority.withTemporaryStore(draft -> {
-                String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
-                KeytoolRunner.generateKeyPair(draft, NAME, "CN=Epona test authority", AUTHORITY_DAYS, options);
-                return install(draft, authority.store, OWNER_ONLY);
-            });
+        // Two commands that both created a CA would leave certificates that the surviving one has not signed.
+        FileEditLock lock = FileEditLock.acquire(authority.store);
+        try (lock) {
+            if (!Files.exists(authority.store)) {
+                authority.withTemporaryStore(draft -> {
+                    String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
+                    KeytoolRunner.generateKeyPair(draft, NAME, "CN=Epona test authority", AUTHORITY_DAYS, options);
+                    return install(draft, authority.store, OWNER_ONLY);
+                });
+            }
         }
         byte[] certificate = open(authority.store).getCertificate(NAME).getEncoded();
         authority.write(NAME, pem("CERTIFICATE", certificate), READABLE);

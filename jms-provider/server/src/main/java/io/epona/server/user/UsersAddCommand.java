@@ -11,10 +11,8 @@ import io.epona.server.shell.PasswordReader;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -87,22 +85,15 @@ final class UsersAddCommand implements Callable<Integer> {
         }
         String password = password();
         file.translatingErrors(() -> {
-            UsersFile.add(file.path(), new User(name, ScramVerifier.of(password.toCharArray(), iterations), roles()));
+            ScramVerifier verifier = ScramVerifier.of(password.toCharArray(), iterations);
+            if (roles == null) {
+                UsersFile.setVerifier(file.path(), name, verifier);
+            } else {
+                UsersFile.add(file.path(), new User(name, verifier, roles.equals(Set.of("-")) ? Set.of() : roles));
+            }
             return null;
         });
         return CliExitCode.OK;
-    }
-
-    private Set<String> roles() throws CommandFailedException, IOException {
-        if (roles != null) {
-            return roles.equals(Set.of("-")) ? Set.of() : roles;
-        }
-        List<User> existing = Files.exists(file.path()) ? file.read() : List.of();
-        return existing.stream()
-                .filter(user -> user.name().equals(name))
-                .map(User::roles)
-                .findFirst()
-                .orElse(Set.of());
     }
 
     private String password() throws CommandFailedException, IOException {
