@@ -9,7 +9,7 @@ import org.slf4j.helpers.MessageFormatter;
 /**
  * A logger that never waits for an appender, and is therefore safe on an event loop and under a lock. The caller checks
  * the level and formats the line; the {@linkplain LogQueue log thread} passes it to the SLF4J logger of the same name.
- * Formats and arguments are SLF4J's. Thread-safe.
+ * Formats and arguments are SLF4J's. The line and its cause are made {@linkplain InertText inert}. Thread-safe.
  *
  * <p>It does not implement SLF4J's interface, whose base classes are missing from version 1.7.
  */
@@ -94,7 +94,11 @@ public final class AsyncLogger {
     public void log(Level level, String format, Object... arguments) {
         if (isEnabled(level)) {
             FormattingTuple text = MessageFormatter.arrayFormat(format, arguments);
-            LogLine line = new LogLine(target, level, String.valueOf(text.getMessage()), text.getThrowable());
+            LogLine line = new LogLine(
+                    target,
+                    level,
+                    InertText.escape(String.valueOf(text.getMessage())),
+                    InertText.escape(text.getThrowable()));
             if (isSynchronous()) {
                 line.write();
             } else {

@@ -9,18 +9,17 @@ import static io.epona.ra.config.AdapterPropertyValues.contradiction;
 import static io.epona.ra.config.AdapterPropertyValues.is;
 import static io.epona.ra.config.AdapterPropertyValues.isEmpty;
 
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.SpellingSuggestion;
 import io.epona.ra.inbound.MdbMetadata;
 import jakarta.resource.spi.InvalidPropertyException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Rejects activation properties that are unknown, have an invalid value, or contradict each other. */
 final class ActivationSpecValidator {
-    private static final Logger LOG = LoggerFactory.getLogger(ActivationSpecValidator.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(ActivationSpecValidator.class);
 
     private ActivationSpecValidator() {}
 

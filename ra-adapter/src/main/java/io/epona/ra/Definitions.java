@@ -3,12 +3,11 @@ package io.epona.ra;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.logging.AsyncLogger;
 import io.epona.ra.config.AdapterPropertyValues;
 import io.epona.ra.config.ConnectionParameters;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates what {@code @JMSDestinationDefinition} and {@code @JMSConnectionFactoryDefinition} describe, for the WildFly
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * {@link IllegalArgumentException} for a definition that is not valid.
  */
 public final class Definitions {
-    private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(Definitions.class);
 
     private Definitions() {}
 

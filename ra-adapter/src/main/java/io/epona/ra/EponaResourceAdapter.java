@@ -1,6 +1,7 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.logging.AsyncLogger;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.config.ConnectionParametersSource;
 import io.epona.ra.inbound.MdbActivationConfig;
@@ -27,8 +28,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.naming.NamingException;
 import javax.transaction.xa.XAResource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The resource adapter. Its properties are the defaults for all connections and beans; a local broker with default
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>The server sets the properties before it calls {@link #start}; thread-safe after that.
  */
 public final class EponaResourceAdapter implements ResourceAdapter, ConnectionParametersSource {
-    private static final Logger LOG = LoggerFactory.getLogger(EponaResourceAdapter.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(EponaResourceAdapter.class);
 
     private String url;
     private String userName;

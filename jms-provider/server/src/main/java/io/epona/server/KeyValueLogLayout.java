@@ -1,9 +1,10 @@
 package io.epona.server;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import io.epona.logging.InertText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -23,9 +24,8 @@ final class KeyValueLogLayout extends LayoutBase<ILoggingEvent> {
         line.append(" thread=").append(quoted(event.getThreadName()));
         line.append(" message=\"").append(escaped(event.getFormattedMessage())).append('"');
         line.append(System.lineSeparator());
-        IThrowableProxy thrown = event.getThrowableProxy();
-        if (thrown != null) {
-            line.append(ThrowableProxyUtil.asString(thrown));
+        if (event.getThrowableProxy() instanceof ThrowableProxy thrown) {
+            line.append(ThrowableProxyUtil.asString(new ThrowableProxy(InertText.escape(thrown.getThrowable()))));
         }
         return line.toString();
     }
@@ -34,11 +34,8 @@ final class KeyValueLogLayout extends LayoutBase<ILoggingEvent> {
         return value.matches("[\\w.:/-]+") ? value : '"' + escaped(value) + '"';
     }
 
-    /** Line breaks are escaped, because client input could otherwise forge log lines. */
+    /** Covers the lines of libraries and of the cluster, too, which do not pass {@code AsyncLogger}. */
     private static String escaped(String text) {
-        return text.replace("\\", "\\\\")
-                .replace("\"", "\\\"")
-                .replace("\n", "\\n")
-                .replace("\r", "\\r");
+        return InertText.escape(text.replace("\\", "\\\\").replace("\"", "\\\""));
     }
 }

@@ -29,6 +29,17 @@ class KeyValueLogLayoutTest {
     }
 
     @Test
+    void shouldEscapeControlCharactersInTheMessageAndTheStackTrace() {
+        LoggingEvent event = event("name=\u001b[2J\u202e");
+        event.setThrowableProxy(new ThrowableProxy(new IOException("x\ntime=forged")));
+
+        String text = layout.doLayout(event);
+
+        assertTrue(text.contains("message=\"name=\\u001b[2J\\u202e\""), text);
+        assertTrue(text.contains("java.io.IOException: x\\ntime=forged"), text);
+    }
+
+    @Test
     void shouldAppendTheStackTrace() {
         LoggingEvent event = event("journal failed");
         event.setThrowableProxy(new ThrowableProxy(new IOException("Input/output error")));

@@ -1,16 +1,15 @@
 package io.epona.ra.inbound;
 
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs the failures that prevent delivery to a bean, throttled to the 1st, 10th, 100th, ... repetition. Thread-safe.
  */
 public final class MdbDeliveryFailureLog {
-    private static final Logger LOG = LoggerFactory.getLogger(MdbDeliveryFailureLog.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(MdbDeliveryFailureLog.class);
 
     private final String bean;
     private String last;

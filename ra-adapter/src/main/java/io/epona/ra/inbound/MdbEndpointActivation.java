@@ -2,6 +2,7 @@ package io.epona.ra.inbound;
 
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.recovery.MdbXaResourceFactory;
@@ -20,8 +21,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.naming.NamingException;
 import javax.transaction.xa.XAResource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The activation of one message-driven bean, from deployment to undeployment: a connection with one session for each
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The lock is held while connecting, so {@link #stop} waits for an attempt in progress.
  */
 public final class MdbEndpointActivation {
-    private static final Logger LOG = LoggerFactory.getLogger(MdbEndpointActivation.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(MdbEndpointActivation.class);
     /** How often an unbound {@code destination} is looked up again: a server deploys its archives in parallel. */
     private static final int LOOKUP_RETRIES = 30;
     /** Fewer for a durable subscription, because it waits for them. */

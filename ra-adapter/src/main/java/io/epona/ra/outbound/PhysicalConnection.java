@@ -2,6 +2,7 @@ package io.epona.ra.outbound;
 
 import io.epona.jms.PoolableXAContext;
 import io.epona.jms.destination.EponaDestination;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -16,8 +17,6 @@ import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection to the broker with one XA session, normally owned by a managed connection.
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * last pin then closes it. Thread-safe.
  */
 final class PhysicalConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(PhysicalConnection.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(PhysicalConnection.class);
 
     private final PoolableXAContext context;
     private final XAResource resource;

@@ -1,5 +1,6 @@
 package io.epona.ra.outbound;
 
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.resource.ResourceException;
@@ -11,12 +12,10 @@ import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives the sessions of one connection factory access to the server's pool and current transaction. Thread-safe. */
 public final class PooledConnectionSource {
-    private static final Logger LOG = LoggerFactory.getLogger(PooledConnectionSource.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(PooledConnectionSource.class);
 
     private final ManagedConnectionFactory factory;
     private final ConnectionManager pool;

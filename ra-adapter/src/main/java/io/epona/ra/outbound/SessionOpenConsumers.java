@@ -1,16 +1,15 @@
 package io.epona.ra.outbound;
 
+import io.epona.logging.AsyncLogger;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The open consumers and browsers of a session, which are closed with it. A consumer leaked on a pooled connection
  * would keep prefetching messages that nobody receives. Thread-safe.
  */
 final class SessionOpenConsumers {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionOpenConsumers.class);
+    private static final AsyncLogger LOG = AsyncLogger.of(SessionOpenConsumers.class);
 
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 

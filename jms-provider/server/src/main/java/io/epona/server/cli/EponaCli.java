@@ -24,9 +24,11 @@ import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.subscription.SubscriptionsCommand;
+import io.epona.server.text.InertLineWriter;
 import io.epona.server.text.SettingText;
 import io.epona.server.transaction.TxCommand;
 import io.epona.server.user.UsersCommand;
+import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -134,13 +136,17 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
     }
 
     private static int execute(BrokerProcessRunner run) {
-        PrintWriter err = new PrintWriter(System.err, true);
+        PrintWriter err = standardError();
         LogConfigurator.setLevel(LogLevel.INFO);
         try {
             return run.run(new PrintWriter(System.out, true), err);
         } catch (Exception e) {
             return CommandErrorReporter.onFailure(e, err);
         }
+    }
+
+    private static PrintWriter standardError() {
+        return new InertLineWriter(new PrintWriter(System.err), true);
     }
 
     /** Runs a command in this process. */
@@ -156,7 +162,8 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
         boolean needsAll = named == null || named == CliHelpCommand.class;
         (needsAll ? COMMANDS.values() : List.of(named)).forEach(line::addSubcommand);
         // Always UTF-8: scripts and configuration files reuse the output, and containers often default to ASCII.
-        return line.setOut(new PrintWriter(streams.out(), true, StandardCharsets.UTF_8))
+        return line.setOut(new InertLineWriter(new OutputStreamWriter(streams.out(), StandardCharsets.UTF_8), true))
+                .setErr(new InertLineWriter(line.getErr(), true))
                 .setUsageHelpAutoWidth(true)
                 // A shell does not expand the tilde in --data=~/epona.
                 .registerConverter(Path.class, SettingText::path)

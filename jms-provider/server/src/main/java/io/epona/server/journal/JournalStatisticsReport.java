@@ -112,11 +112,13 @@ final class JournalStatisticsReport {
         if (JournalReportFormat.isTorn(end)) {
             lines.add(JournalReportFormat.tornTail(end, inspection));
         }
-        add(lines, "%n%-22s %15s %20s", "type", "records", "bytes");
+        lines.add("");
+        add(lines, "%-22s %15s %20s", "type", "records", "bytes");
         statistics
                 .totalsByType()
                 .forEach((type, share) -> add(lines, "%-22s %,15d %,20d", type, share.count(), share.length()));
-        add(lines, "%n%15s %15s %15s  %s", "added", "removed", "live", "queue or subscription");
+        lines.add("");
+        add(lines, "%15s %15s %15s  %s", "added", "removed", "live", "queue or subscription");
         for (QueueContentSummary queue : content.queues()) {
             add(
                     lines,

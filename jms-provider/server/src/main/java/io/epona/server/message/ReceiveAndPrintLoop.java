@@ -1,5 +1,6 @@
 package io.epona.server.message;
 
+import io.epona.logging.InertText;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
@@ -12,8 +13,10 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The loop of {@code epona receive}: prints messages, and acknowledges each batch after flushing it. A batch ends when
@@ -27,6 +30,7 @@ final class ReceiveAndPrintLoop {
     private static final long STOP_LIMIT_MS = 2_000;
 
     private final OutputStream out;
+    private final boolean isTerminal;
     private final MessageProgressMeter progress;
     private final long countLimit;
     private final long timeoutMs;
@@ -37,10 +41,13 @@ final class ReceiveAndPrintLoop {
     private Message last;
 
     /**
+     * @param isTerminal whether bodies must be made inert; a file or pipe gets them unchanged
      * @param countLimit the number of messages after which the loop ends
      * @param timeoutMs the idle time after which the loop ends
      */
-    ReceiveAndPrintLoop(OutputStream out, MessageProgressMeter progress, long countLimit, long timeoutMs) {
+    ReceiveAndPrintLoop(
+            OutputStream out, boolean isTerminal, MessageProgressMeter progress, long countLimit, long timeoutMs) {
+        this.isTerminal = isTerminal;
         this.out = new BufferedOutputStream(out, 1 << 16);
         this.progress = progress;
         this.countLimit = countLimit;
@@ -95,8 +102,9 @@ final class ReceiveAndPrintLoop {
     }
 
     private void write(Message message) throws JMSException, CommandFailedException {
+        String body = MessageDisplayFields.body(message);
         try {
-            out.write(MessageDisplayFields.body(message).getBytes(StandardCharsets.UTF_8));
+            out.write((isTerminal ? inertLines(body) : body).getBytes(StandardCharsets.UTF_8));
             out.write('\n');
         } catch (IOException e) {
             throw outputClosed(e);
@@ -104,6 +112,10 @@ final class ReceiveAndPrintLoop {
         last = message;
         unacknowledgedCount++;
         count++;
+    }
+
+    private static String inertLines(String body) {
+        return Arrays.stream(body.split("\r?\n", -1)).map(InertText::escape).collect(Collectors.joining("\n"));
     }
 
     private void acknowledge() throws JMSException, CommandFailedException {

@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Consume messages and print one body per line: text unchanged, bytes in Base64, maps and streams as JSON.",
+            "On a terminal, control characters other than line breaks and tabs are escaped.",
             "A message is acknowledged only after its line is written, so a write error leaves it on the broker."
         },
         versionProvider = CliVersionProvider.class,
@@ -102,6 +103,7 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
                 new MessageProgressMeter(spec.commandLine().getErr(), "received");
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
                 CliStandardStreams.of(spec).out(),
+                CliStandardStreams.of(spec).isOutTerminal(),
                 progress,
                 count == null ? Long.MAX_VALUE : count,
                 isFollowing ? Long.MAX_VALUE : timeoutMs);
@@ -136,7 +138,7 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
             return session.createDurableConsumer(topic, subscription, selector, false);
         } else if (!known.topic().equals(topic.getTopicName())
                 || selector != null && !selector.equals(known.selector())) {
-            // The broker would replace the subscription, as JMS prescribes, and drop its messages.
+            // A broker before wire protocol 16 would replace the subscription, and drop its messages.
             throw new CommandFailedException(
                     CliExitCode.FAILED,
                     "subscription exists with another topic or selector, use those or 'epona subscriptions delete': "

@@ -1,5 +1,6 @@
 package io.epona.server.shell;
 
+import io.epona.server.text.InertLineWriter;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -24,6 +25,11 @@ public record CliStandardStreams(InputStream in, OutputStream out) {
         return new CliStandardStreams(System.in, new FileOutputStream(FileDescriptor.out));
     }
 
+    /** Whether {@link #out} is known to be a terminal. */
+    public boolean isOutTerminal() {
+        return out instanceof FileOutputStream && Terminals.isStandardOutput();
+    }
+
     /** The streams of a running command. */
     public static CliStandardStreams of(CommandSpec command) {
         return ((Owner) command.root().userObject()).streams();
@@ -39,8 +45,9 @@ public record CliStandardStreams(InputStream in, OutputStream out) {
 
     /** Like {@link #bufferedOut()}, for a stream with this name. Closing the writer leaves the stream open. */
     public static PrintWriter buffered(OutputStream target, String name) {
-        return new PrintWriter(
-                new BufferedWriter(new OutputStreamWriter(new UncheckedOutput(target, name), StandardCharsets.UTF_8)));
+        return new InertLineWriter(
+                new BufferedWriter(new OutputStreamWriter(new UncheckedOutput(target, name), StandardCharsets.UTF_8)),
+                false);
     }
 
     /** {@link PrintWriter} swallows an {@link IOException}, but not an unchecked one. The target must not buffer. */

@@ -1,9 +1,6 @@
 package io.epona.server.shell;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,7 +16,7 @@ public final class MessageProgressMeter {
 
     private final PrintWriter err;
     private final String verb;
-    private final boolean isTerminal = isTerminal();
+    private final boolean isTerminal = Terminals.isStandardError();
     private final LongAdder count = new LongAdder();
     private final AtomicBoolean isFinished = new AtomicBoolean();
     private final ScheduledExecutorService ticker =
@@ -54,7 +51,8 @@ public final class MessageProgressMeter {
         if (isFinished.compareAndSet(false, true)) {
             ticker.shutdownNow();
             // The idle time after the last message is excluded from the rate.
-            err.println((isTerminal ? CLEAR_LINE : "") + line(lastNs));
+            err.print(isTerminal ? CLEAR_LINE : "");
+            err.println(line(lastNs));
             err.flush();
         }
     }
@@ -75,19 +73,6 @@ public final class MessageProgressMeter {
         double seconds = Math.max(1, nowNs - startNs) / 1e9;
         return String.format(
                 Locale.ROOT, "%s %,d messages in %.2f s, %,.0f/s", verb, messages, seconds, messages / seconds);
-    }
-
-    /**
-     * Whether standard error is a terminal, which Java has no API for. If this is unknown, each update gets its own
-     * line.
-     */
-    private static boolean isTerminal() {
-        try {
-            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
-            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
     }
 
     private static Thread newThread(Runnable task) {

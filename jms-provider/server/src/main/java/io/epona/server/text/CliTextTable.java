@@ -1,5 +1,6 @@
 package io.epona.server.text;
 
+import io.epona.logging.InertText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,8 @@ public final class CliTextTable {
     public void add(Object... values) {
         String[] row = new String[values.length];
         for (int i = 0; i < values.length; i++) {
-            // Replace control characters, so that a name cannot inject terminal escape sequences.
-            row[i] = values[i].toString().replaceAll("\\p{Cntrl}", "?");
+            // Escaped here, and not only when the line is printed, so that the columns stay aligned.
+            row[i] = InertText.escape(values[i].toString().replaceAll("\\p{Cntrl}", "?"));
             widths[i] = Math.max(widths[i], row[i].length());
         }
         rows.add(row);

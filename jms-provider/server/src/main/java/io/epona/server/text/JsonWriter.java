@@ -1,5 +1,6 @@
 package io.epona.server.text;
 
+import io.epona.logging.InertText;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class JsonWriter {
         return LazilyGeneratedText.join(out -> write(value, out));
     }
 
-    /** Returns a JSON string. Control characters are escaped, including the C1 range that some terminals interpret. */
+    /** Returns a JSON string. It is also {@linkplain InertText inert} on a terminal. */
     public static String quoted(String text) {
         return of(text);
     }
@@ -82,6 +83,8 @@ public final class JsonWriter {
                 escape = c == '"' ? "\\\"" : "\\\\";
             } else if (c < ' ' || c > '~' && c < FIRST_PRINTABLE_AFTER_ASCII) {
                 escape = ESCAPES.get(c);
+            } else if (InertText.isActive(c)) {
+                escape = unicodeEscape(c);
             } else if (!Character.isSurrogate(c)) {
                 continue;
             } else if (i + 1 < end && Character.isSurrogatePair(c, text.charAt(i + 1))) {

@@ -1,5 +1,6 @@
 package io.epona.server.text;
 
+import io.epona.logging.InertText;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ public final class KeyValueFormat {
         return fields.entrySet().stream()
                 .map(field -> field.getValue() instanceof Map<?, ?> inner
                         ? of(inner)
-                        : field.getKey() + "=" + value(field.getValue()))
+                        : InertText.escape(field.getKey().toString()) + "=" + value(field.getValue()))
                 .collect(Collectors.joining(" "));
     }
 

@@ -38,7 +38,7 @@ class ReceiveAndPrintLoopTest {
     void shouldAcknowledgeWhatItHasWritten() throws JMSException, CommandFailedException {
         bodies.addAll(List.of("a", "b"));
 
-        new ReceiveAndPrintLoop(written, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
+        new ReceiveAndPrintLoop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("a\nb\n"), acknowledged);
         assertEquals(2, progress.count());
@@ -50,16 +50,28 @@ class ReceiveAndPrintLoopTest {
             bodies.add("x");
         }
 
-        new ReceiveAndPrintLoop(written, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
+        new ReceiveAndPrintLoop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("x\n".repeat(100), "x\n".repeat(101)), acknowledged);
+    }
+
+    @Test
+    void shouldEscapeControlCharactersOnlyForATerminal() throws JMSException, CommandFailedException {
+        bodies.addAll(List.of("a\u001b[2J\r\n\tb\r", "a\u001b[2J\r\n\tb\r"));
+
+        new ReceiveAndPrintLoop(written, true, progress, 1, TIMEOUT_MS).run(consumer());
+        written.reset();
+        MessageProgressMeter second = new MessageProgressMeter(new PrintWriter(new StringWriter()), "received");
+        new ReceiveAndPrintLoop(written, false, second, 1, TIMEOUT_MS).run(consumer());
+
+        assertEquals(List.of("a\\u001b[2J\n\tb\\r\n", "a\u001b[2J\r\n\tb\r\n"), acknowledged);
     }
 
     @Test
     void shouldReceiveNoMoreThanRequested() throws JMSException, CommandFailedException {
         bodies.addAll(List.of("a", "b", "c"));
 
-        new ReceiveAndPrintLoop(written, progress, 2, TIMEOUT_MS).run(consumer());
+        new ReceiveAndPrintLoop(written, false, progress, 2, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("a\nb\n"), acknowledged);
         assertEquals(1, bodies.size());
@@ -74,7 +86,7 @@ class ReceiveAndPrintLoopTest {
                 throw new IOException("Broken pipe");
             }
         };
-        ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(closed, progress, Long.MAX_VALUE, TIMEOUT_MS);
+        ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(closed, false, progress, Long.MAX_VALUE, TIMEOUT_MS);
 
         CommandFailedException e = assertThrows(CommandFailedException.class, () -> reception.run(consumer()));
 
@@ -84,7 +96,8 @@ class ReceiveAndPrintLoopTest {
 
     @Test
     void shouldEndWhenItIsStopped() throws JMSException, CommandFailedException, InterruptedException {
-        ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(written, progress, Long.MAX_VALUE, Long.MAX_VALUE);
+        ReceiveAndPrintLoop reception =
+                new ReceiveAndPrintLoop(written, false, progress, Long.MAX_VALUE, Long.MAX_VALUE);
         Thread stopper = new Thread(reception::stop);
         stopper.start();
 

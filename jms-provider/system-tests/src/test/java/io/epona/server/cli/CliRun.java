@@ -3,9 +3,9 @@ package io.epona.server.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.epona.server.shell.CliStandardStreams;
+import io.epona.server.text.InertLineWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,7 +27,7 @@ public record CliRun(int exitCode, List<String> out, List<String> err) {
         Level level = logger.getLevel();
         try {
             int exitCode = EponaCli.commandLine(streams, arguments)
-                    .setErr(new PrintWriter(err))
+                    .setErr(new InertLineWriter(err, false))
                     .execute(arguments);
             return new CliRun(
                     exitCode,

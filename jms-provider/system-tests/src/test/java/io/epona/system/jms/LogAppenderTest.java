@@ -2,6 +2,7 @@ package io.epona.system.jms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -10,6 +11,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.logging.AsyncLogger;
 import io.epona.server.cli.CliProcess;
 import io.epona.system.proxy.FrameProxy;
@@ -18,6 +20,7 @@ import jakarta.jms.JMSContext;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +39,24 @@ class LogAppenderTest extends JmsTest {
         appender.start();
         logger.addAppender(appender);
         return appender;
+    }
+
+    @Test
+    void shouldPassNoControlCharactersOfAClientToAnAppender() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(SecurityAuditLog.LOGGER_NAME);
+        Level level = logger.getLevel();
+        List<String> lines = new CopyOnWriteArrayList<>();
+        logger.setLevel(Level.INFO);
+        AppenderBase<ILoggingEvent> appender = attach(logger, event -> lines.add(event.getFormattedMessage()));
+        try (EponaAdmin admin = EponaAdmin.connect(uri())) {
+            admin.createQueue("a\u202eb\u2028c");
+
+            AsyncLogger.flush();
+            assertTrue(lines.stream().anyMatch(line -> line.contains("a\\u202eb\\u2028c")), lines::toString);
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(level);
+        }
     }
 
     @Test
