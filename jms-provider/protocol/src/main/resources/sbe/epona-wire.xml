@@ -71,6 +71,7 @@
             <choice name="noLocal">3</choice>
             <choice name="loads">4</choice>
             <choice name="batches" sinceVersion="15">5</choice>
+            <choice name="noReplace" sinceVersion="16">6</choice>
         </set>
         <enum name="BranchStart" encodingType="uint8">
             <validValue name="BEGIN">1</validValue>

@@ -36,6 +36,14 @@ public enum UriOption {
     PREFETCH_BYTES("prefetchBytes", 1_048_576, 1, 1_073_741_824, "maximum bytes prefetched per consumer"),
     /** Prefetch limit in messages. */
     PREFETCH_MESSAGES("prefetchMessages", 1_000, 0, 60_000, "maximum messages prefetched per consumer"),
+    /** Whether opening a durable subscription with another definition replaces it, as JMS prescribes. */
+    REPLACE_SUBSCRIPTIONS(
+            "replaceSubscriptions",
+            1,
+            0,
+            1,
+            "0: opening a durable subscription with another topic, selector or `noLocal` fails, instead of deleting its"
+                    + " messages"),
     /** Longest time to wait for the response of a connected broker. */
     REQUEST_TIMEOUT_MS(
             "requestTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "timeout for a response from the broker; 0: none"),

@@ -234,6 +234,7 @@ public final class ClientRequestDecoder {
                 frame.flags().durable(),
                 frame.flags().shared(),
                 frame.flags().noLocal(),
+                !frame.flags().noReplace(),
                 frame.from() == OpenConsumerDecoder.fromNullValue() ? Beginning.NOW : frame.from());
         boolean hasPriority = frame.priority() != OpenConsumerDecoder.priorityNullValue();
         ConsumerRequestHandler.DispatchOptions manner = new ConsumerRequestHandler.DispatchOptions(

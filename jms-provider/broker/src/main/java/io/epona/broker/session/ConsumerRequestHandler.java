@@ -59,9 +59,11 @@ public final class ConsumerRequestHandler {
     /**
      * The kind of consumer. The subscription flags apply only to topics.
      *
+     * @param mayReplace whether a durable subscription with another definition is replaced, or the request rejected
      * @param from the start position if a subscription is created, see {@link Beginning#position}
      */
-    public record ConsumerKind(boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, long from) {}
+    public record ConsumerKind(
+            boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, boolean mayReplace, long from) {}
 
     /**
      * The options that affect dispatch to a consumer.
@@ -338,7 +340,11 @@ public final class ConsumerRequestHandler {
         boolean isSame = known != null
                 && (request.destination().isEmpty()
                         || known.terms().isSame(request.destination(), request.selector(), isNoLocal));
-        if (known != null && !(isShared && isSame)) {
+        if (known != null && !isSame && !request.kind().mayReplace()) {
+            throw new RequestRejectedException(
+                    ErrorCode.SUBSCRIPTION_MISMATCH,
+                    "durable subscription exists with another topic, selector or noLocal: " + key.describe());
+        } else if (known != null && !(isShared && isSame)) {
             checkFree(connection, request, known);
         }
         if (isSame) {

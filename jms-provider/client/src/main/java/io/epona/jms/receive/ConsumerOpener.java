@@ -3,7 +3,6 @@ package io.epona.jms.receive;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.RequestsAwaitingResponse;
-import io.epona.protocol.UriOption;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,10 +85,9 @@ public final class ConsumerOpener {
         DeliveriesReclaimedOnResume held =
                 isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
-        int priority = context.uri().option(UriOption.CONSUMER_PRIORITY);
         context.writer()
                 .write(SessionRequestEncoder.openConsumer(
-                        request.number(), context.number(), consumer, priority, isResumed, piece));
+                        request.number(), context.number(), consumer, context.uri(), isResumed, piece));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
             context.writer().write(SessionRequestEncoder.heldMore(consumer.number(), piece));

@@ -2,7 +2,9 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.BrowseEncoder;
 import io.epona.protocol.wire.BrowseSubscriptionEncoder;
@@ -63,7 +65,7 @@ public final class SessionRequestEncoder {
             int request,
             int session,
             ClientConsumer consumer,
-            int priority,
+            EponaUri uri,
             boolean isResumed,
             DeliveriesReclaimedOnResume.Piece held) {
         ConsumerDestinationSpec source = consumer.source();
@@ -79,7 +81,7 @@ public final class SessionRequestEncoder {
                     .destinationKind(source.kind())
                     .nextDeliveryId(nextDeliveryId)
                     .heldMore(held.countBehind())
-                    .priority(priority)
+                    .priority(uri.option(UriOption.CONSUMER_PRIORITY))
                     .from(terms.startPosition().position());
             open.flags()
                     .clear()
@@ -88,6 +90,7 @@ public final class SessionRequestEncoder {
                     .durable(terms.isDurable())
                     .shared(terms.isShared())
                     .noLocal(terms.isNoLocal())
+                    .noReplace(uri.option(UriOption.REPLACE_SUBSCRIPTIONS) == 0)
                     .loads(source.isLoading());
             OpenConsumerEncoder.HeldEncoder group = open.heldCount(held.count());
             for (int i = held.from(); i < held.to(); i++) {

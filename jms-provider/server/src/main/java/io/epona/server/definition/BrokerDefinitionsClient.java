@@ -6,6 +6,7 @@ import io.epona.broker.transfer.DestinationDefinition;
 import io.epona.broker.transfer.DestinationUri;
 import io.epona.broker.transfer.DurableSubscriptionDefinition;
 import io.epona.broker.transfer.ScheduleDefinition;
+import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.jms.destination.EponaTopic;
@@ -16,10 +17,8 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -41,21 +40,38 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
                 "",
                 each -> definitions.put(new DestinationDefinition(
                         new DestinationUri(each.isQueue(), each.name()), new TreeMap<>(each.properties()))));
-        admin.durableSubscriptions()
-                .forEach(
-                        "",
-                        each -> definitions.put(new DurableSubscriptionDefinition(
-                                new SubscriptionKey(each.clientId(), each.name()),
-                                DestinationUri.topic(each.topic()),
-                                each.selector(),
-                                each.isShared(),
-                                each.isNoLocal())));
+        admin.durableSubscriptions().forEach("", each -> definitions.put(definition(each)));
         List<Map<String, Object>> schedules = new ArrayList<>();
         admin.forEachRow("schedules", "", schedules::add);
         for (Map<String, Object> row : schedules) {
             definitions.put(schedule(row));
         }
         return definitions;
+    }
+
+    /** Like {@link #read()}, plus those of the wanted subscriptions that the user may open but not list. */
+    public BrokerDefinitions readFor(BrokerDefinitions wanted) throws JMSException {
+        BrokerDefinitions definitions = read();
+        for (SubscriptionKey key : wanted.subscriptions().keySet()) {
+            DurableSubscriptionInfo unlisted = definitions.subscriptions().containsKey(key) ? null : find(key);
+            if (unlisted != null) {
+                definitions.put(definition(unlisted));
+            }
+        }
+        return definitions;
+    }
+
+    private DurableSubscriptionInfo find(SubscriptionKey key) throws JMSException {
+        return admin.durableSubscriptions().find(key.clientId(), key.name());
+    }
+
+    private static DurableSubscriptionDefinition definition(DurableSubscriptionInfo info) {
+        return new DurableSubscriptionDefinition(
+                new SubscriptionKey(info.clientId(), info.name()),
+                DestinationUri.topic(info.topic()),
+                info.selector(),
+                info.isShared(),
+                info.isNoLocal());
     }
 
     private ScheduleDefinition schedule(Map<String, Object> row) throws JMSException {
@@ -98,7 +114,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
     }
 
     /**
-     * Creates subscriptions, and their topics.
+     * Creates subscriptions, and their topics. Fails for one that exists with another definition.
      *
      * @throws jakarta.jms.InvalidClientIDException if an application is connected with one of their client ids
      */
@@ -111,7 +127,6 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
                     connection.setClientID(client.getKey());
                 }
                 Session session = connection.createSession();
-                requireAbsent(client.getValue());
                 for (DurableSubscriptionDefinition subscription : client.getValue()) {
                     create(session, subscription);
                 }
@@ -119,20 +134,12 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
         }
     }
 
-    /** Opening a subscription that an application has created in the meantime with other options would replace it. */
-    private void requireAbsent(List<DurableSubscriptionDefinition> subscriptions) throws JMSException {
-        Set<SubscriptionKey> existing = new HashSet<>();
-        admin.durableSubscriptions()
-                .forEach("", each -> existing.add(new SubscriptionKey(each.clientId(), each.name())));
-        for (DurableSubscriptionDefinition subscription : subscriptions) {
-            if (existing.contains(subscription.key())) {
-                throw new JMSException(
-                        "subscription was created in the meantime, run the command again: " + subscription.describe());
-            }
-        }
-    }
-
     private void create(Session session, DurableSubscriptionDefinition subscription) throws JMSException {
+        // A broker before wire protocol 16 would replace a subscription that has been created since the plan was made.
+        DurableSubscriptionInfo known = find(subscription.key());
+        if (known != null && !definition(known).equals(subscription)) {
+            throw new JMSException("subscription exists with another definition: " + subscription.describe());
+        }
         if (!subscription.topic().isWildcard()) {
             create(subscription.topic());
         }

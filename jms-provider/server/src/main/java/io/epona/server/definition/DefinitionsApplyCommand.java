@@ -74,7 +74,7 @@ final class DefinitionsApplyCommand implements Callable<Integer>, VerboseCommand
         BrokerLoginOptions broker = options.broker();
         try (BrokerDefinitionsClient client =
                 new BrokerDefinitionsClient(BrokerLogin.of(broker.url(), broker.user(), broker.password()))) {
-            BrokerDefinitions current = client.read();
+            BrokerDefinitions current = client.readFor(wanted);
             DefinitionsPlan plan = new DefinitionsPlan(current, wanted, true);
             print(plan);
             int conflicts = plan.steps(DefinitionsPlan.Action.CONFLICT).size();

@@ -1,8 +1,8 @@
 package io.epona.server.http;
 
-import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.EponaUri;
+import io.epona.server.shell.BrokerLogin;
 import io.epona.server.transaction.XaAdminClient;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -43,7 +43,7 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
 
     /** Opens a JMS connection, which the caller must close. */
     public Connection connect() throws JMSException {
-        return new EponaConnectionFactory(uri).createConnection(user, password);
+        return BrokerLogin.connect(uri, user, password);
     }
 
     /** Returns a client for listing and resolving XA branches. */

@@ -4,6 +4,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 
@@ -30,7 +31,13 @@ public record BrokerLogin(EponaUri uri, String url, String user, String password
 
     /** The caller closes it. */
     public Connection connect() throws JMSException {
-        return new EponaConnectionFactory(url).createConnection(user, password);
+        return connect(url, user, password);
+    }
+
+    /** Opens a connection for a tool, on which the broker never replaces a durable subscription. The caller closes it. */
+    public static Connection connect(String url, String user, String password) throws JMSException {
+        String option = (url.contains("?") ? "&" : "?") + UriOption.REPLACE_SUBSCRIPTIONS.key() + "=0";
+        return new EponaConnectionFactory(url + option).createConnection(user, password);
     }
 
     /** Omits the password, and the URL, which may have one too. */

@@ -1,6 +1,5 @@
 package io.epona.server.shell;
 
-import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -49,7 +48,7 @@ public final class DestinationConnectionOptions {
             throws CommandFailedException, JMSException, IOException {
         String password = broker.password();
         try {
-            return new EponaConnectionFactory(broker.url()).createConnection(broker.user(), password);
+            return BrokerLogin.connect(broker.url(), broker.user(), password);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
         }

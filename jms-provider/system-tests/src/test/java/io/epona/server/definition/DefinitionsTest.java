@@ -1,14 +1,19 @@
 package io.epona.server.definition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliRun;
+import io.epona.server.shell.BrokerLogin;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -147,6 +152,66 @@ class DefinitionsTest {
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             assertEquals(1, admin.subscriptions("prices.eur").get(0).messages());
         }
+    }
+
+    @Test
+    void shouldReportAConflictWithASubscriptionThatTheUserMayNotList() throws Exception {
+        Path users = directory.resolve("users.txt");
+        Path password = Files.writeString(directory.resolve("password"), "pw");
+        CliRun.run("pw", "users", "add", "deploy", "--roles", "app", "--file", users.toString());
+        broker.close();
+        broker = EponaBroker.builder()
+                .dataDirectory(directory.resolve("data"))
+                .users(users)
+                .rights(Files.writeString(directory.resolve("rights.txt"), "allow app receive,create topic://prices"))
+                .port(0)
+                .start();
+        String[] login = {"--user", "deploy", "--password-file", password.toString()};
+        String file = """
+                {"subscriptions": [{"topic": "topic://prices", "clientId": "shop", "name": "high", "selector": "price > 10"}]}
+                """;
+        assertSays(0, "create=1", apply(file, login));
+
+        assertSays(1, "(selector: price > 10 -> price > 20)", apply(file.replace("10", "20"), login));
+
+        assertSays(0, "create=0 update=0 unchanged=1", apply(file, login));
+    }
+
+    /** This is what protects a subscription that an application creates after a command has looked for it. */
+    @Test
+    void shouldHaveTheBrokerRefuseToReplaceASubscriptionOnACommandsConnection() throws JMSException {
+        apply(FILE);
+        try (Connection connection = BrokerLogin.connect(broker.uri() + "?replaceSubscriptions=1", null, null)) {
+            Session session = connection.createSession();
+            Topic topic = session.createTopic("prices.*");
+
+            JMSException e =
+                    assertThrows(JMSException.class, () -> session.createSharedDurableConsumer(topic, "all", "a = 1"));
+
+            assertEquals("EPONA-3005", e.getErrorCode());
+            session.createSharedDurableConsumer(topic, "all").close();
+        }
+        assertEquals(FILE, export());
+    }
+
+    @Test
+    void shouldPrintNoControlCharactersOfANameOrSelector() {
+        String file = """
+                {"subscriptions": [{"topic": "topic://t", "name": "a\\u202eb", "shared": true, "selector": "x = '\\u001b[2J\\n\\u2066'"}]}
+                """;
+        List<CliRun> runs = List.of(
+                apply(file),
+                apply(file.replace("2J", "3J")),
+                CliRun.run("", "subscriptions", "list", "--url", broker.uri()),
+                CliRun.run("", "subscriptions", "list", "--json", "--url", broker.uri()),
+                CliRun.run("", "subscriptions", "create", "a\u202eb", "topic://t", "--url", broker.uri()),
+                CliRun.run("", "definitions", "export", "--url", broker.uri()));
+
+        for (CliRun run : runs) {
+            assertTrue(run.toString().contains("a\\u202eb"), run::toString);
+            assertTrue(run.toString().chars().allMatch(c -> c >= ' ' && c <= '~'), run::toString);
+        }
+        assertSays(0, "unchanged=1", apply(export().replace("{\"destination\":\"topic://t\"}", "")));
     }
 
     @Test
