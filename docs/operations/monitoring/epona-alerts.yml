@@ -190,6 +190,18 @@ groups:
           severity: warning
         annotations:
           summary: "node {{ $labels.member }} does not count towards the quorum: see epona status"
+      # Only the leader measures lag. A member that is silent, too, is lost redundancy.
+      - alert: EponaClusterReplicationLag
+        expr: >-
+          max by (job, cluster, member) (
+            epona_cluster_member_lag_seconds and epona_cluster_member_silence_seconds < 5
+            and on (job, cluster, instance) epona_cluster_role{role="leader"} == 1
+          ) > 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "replication to node {{ $labels.member }} lags by {{ $value | humanizeDuration }}: see epona status"
       - alert: EponaClusterFrequentElections
         expr: max by (job, cluster) (increase(epona_cluster_elections_total[15m])) > 5
         labels:

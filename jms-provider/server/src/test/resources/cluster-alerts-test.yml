@@ -35,6 +35,21 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{alertname="EponaClusterRedundancyLost", severity="warning", member="2"}', value: 1}
+  - name: lag is a warning if it lasts, and the member responds
+    interval: 1m
+    input_series:
+      - {series: 'epona_cluster_role{job="epona", instance="n0", role="leader"}', values: '1x5'}
+      - {series: 'epona_cluster_member_lag_seconds{job="epona", instance="n0", member="1"}', values: '0.3x4 9'}
+      - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="1"}', values: '0.5x5'}
+      - {series: 'epona_cluster_member_lag_seconds{job="epona", instance="n0", member="2"}', values: '0+60x5'}
+      - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="2"}', values: '0.5x5'}
+      - {series: 'epona_cluster_member_lag_seconds{job="epona", instance="n0", member="3"}', values: '0+60x5'}
+      - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="3"}', values: '0+60x5'}
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance, member) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="EponaClusterReplicationLag", severity="warning", member="2"}', value: 1}
   - name: no quorum and divergence are critical
     interval: 1m
     input_series:

@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.progress.ReplicationStatus;
 import io.aeron.cluster.service.Cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
@@ -169,11 +171,7 @@ public final class AeronAgreement implements Agreement {
     @Override
     public Optional<ClusterView> view() {
         NodeStatusReport own = context == null ? null : self.report(NodeStatusReport.Query.NONE);
-        Role role = own == null ? Role.STARTING : own.role();
-        List<ClusterView.Member> members = new ArrayList<>(peers.members());
-        members.add(
-                settings.node(),
-                PeerStatusPoller.member(settings.node(), settings.own(), role, own, 0, network.isTlsRequired()));
+        List<ClusterView.Member> members = peers.members(own);
         long dropped =
                 network.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
         return Optional.of(
@@ -194,9 +192,7 @@ public final class AeronAgreement implements Agreement {
             int active = joined.map(current -> current.member().activeEffectsVersion())
                     .orElse(NodeFormatVersions.NOT_OPEN);
             return new NodeStatusReport(
-                    raft.map(this::state)
-                            .orElseGet(() -> admission.state(joined.filter(ClusterMembershipRunner::hasHistory)
-                                    .isPresent())),
+                    raft.map(this::state).orElseGet(() -> stateWithoutAeron(joined)),
                     watch.health(),
                     new NodeFormatVersions(EffectsSchemaVersions.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
@@ -205,7 +201,16 @@ public final class AeronAgreement implements Agreement {
                     watch.alarm(),
                     new NodeStatusReport.Details(
                             raft.map(status -> status.endOf(query.term())).orElse(Long.MAX_VALUE),
-                            query.wantsDiskUsage() ? context.directory().diskUsage() : 0));
+                            query.wantsDiskUsage() ? context.directory().diskUsage() : 0),
+                    raft.map(status -> status.replication(settings.node(), peers::answersProbes))
+                            .orElse(ReplicationStatus.NONE));
+        }
+
+        private NodeStateForJoin stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {
+            RaftLogExtent log = joined.map(ClusterMembershipRunner::lastLog).orElseGet(admission::log);
+            return admission
+                    .state(joined.filter(ClusterMembershipRunner::hasHistory).isPresent())
+                    .at(log == null ? RaftLogExtent.EMPTY : log);
         }
 
         private Role roleWithoutAeron(Optional<ClusterMembershipRunner> joined) {
@@ -219,7 +224,7 @@ public final class AeronAgreement implements Agreement {
         private NodeStateForJoin state(RaftStatus raft) {
             Phase phase =
                     raft.role() == Role.LEADER ? Phase.LEADS : raft.log().lastTerm() < 0 ? Phase.READY : Phase.FOLLOWS;
-            return new NodeStateForJoin(
+            NodeStateForJoin state = new NodeStateForJoin(
                     settings.node(),
                     settings.describe(),
                     phase,
@@ -227,6 +232,7 @@ public final class AeronAgreement implements Agreement {
                     raft.term(),
                     raft.commitPosition(),
                     raft.log().start());
+            return raft.role() == Role.ELECTING ? state.at(raft.log()) : state;
         }
 
         @Override

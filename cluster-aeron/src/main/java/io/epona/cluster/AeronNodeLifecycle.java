@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.progress.ReplicationMonitor;
 import io.aeron.Aeron;
 import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.ConsensusModule;
@@ -46,7 +48,10 @@ final class AeronNodeLifecycle implements AutoCloseable {
     private final RaftTaskQueue tasks;
     private final Thread thread = new Thread(this::run, "epona-raft");
     private final CompletableFuture<Void> launched = new CompletableFuture<>();
+    private final int datagramLength;
     private Aeron client;
+    private ReplicationMonitor replication;
+    private long electedNs;
     private RaftLogArchive archive;
     private ElectionState election = ElectionState.INIT;
     private boolean isLogMoving;
@@ -59,7 +64,7 @@ final class AeronNodeLifecycle implements AutoCloseable {
     private volatile boolean isStopping;
 
     /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
-    AeronNodeLifecycle(ClusterNodeContext context, RaftLogExtent log, Runnable onChange) throws IOException {
+    AeronNodeLifecycle(ClusterNodeContext context, RaftLogStartupRepair.Recovered log, Runnable onChange) throws IOException {
         this.context = context;
         this.onChange = onChange;
         events = new RaftCommittedEventQueue(onChange);
@@ -68,7 +73,9 @@ final class AeronNodeLifecycle implements AutoCloseable {
         agents = new AeronAgentLauncher(context.settings(), loop, context.errors());
         proposals = new PendingRaftProposals(loop);
         tasks = new RaftTaskQueue(loop::wake);
-        status = new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>());
+        status = RaftStatus.starting(log.extent());
+        int mtu = log.mtu() == 0 ? context.settings().mtu() : log.mtu();
+        datagramLength = context.settings().network().datagramLength(mtu);
     }
 
     /** Blocks until the agents are launched. */
@@ -108,6 +115,9 @@ final class AeronNodeLifecycle implements AutoCloseable {
         agents.launch(network, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
         client = agents.connect();
         archive = new RaftLogArchive(context.settings(), agents, client, status.log());
+        List<String> endpoints = context.settings().members().stream().map(ClusterMember::consensus).toList();
+        replication = new ReplicationMonitor(
+                client, agents.module(), endpoints, sockets, datagramLength, context.peers()::answersProbes);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
             int work = consensus.getAsInt();
@@ -123,6 +133,7 @@ final class AeronNodeLifecycle implements AutoCloseable {
         client.conductorAgentInvoker().invoke();
         boolean isOfferPending = proposals.offer(client, leaderTerm);
         boolean hasMoved = loop.turn(leaderTerm != NOT_LEADER);
+        replication.poll();
         if (System.nanoTime() - statusDueNs >= 0 && !agents.hasEnded()) {
             publishStatus();
         }
@@ -146,6 +157,7 @@ final class AeronNodeLifecycle implements AutoCloseable {
             restartedElections++;
         }
         election = next;
+        electedNs = System.nanoTime();
         boolean isLeader = next == ElectionState.CLOSED
                 && Cluster.Role.get(module.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
         leaderTerm = isLeader ? module.leadershipTermIdCounter().get() : NOT_LEADER;
@@ -160,12 +172,13 @@ final class AeronNodeLifecycle implements AutoCloseable {
                 : leaderTerm == NOT_LEADER ? Role.FOLLOWER : Role.LEADER;
         RaftLogExtent log = archive.extent();
         isLogMoving = log.end() != status.log().end();
+        long term = module.leadershipTermIdCounter().get();
         status = new RaftStatus(
                 role,
-                module.leadershipTermIdCounter().get(),
+                term,
                 module.commitPositionCounter().get(),
                 log,
-                archive.termBases());
+                archive.termBases(), electedNs, replication.update(term, log.end()));
         statusDueNs = System.nanoTime() + STATUS_INTERVAL_NS;
     }
 

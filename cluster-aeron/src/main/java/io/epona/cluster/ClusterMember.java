@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.util.stream.IntStream;
 
 /**
@@ -30,13 +32,22 @@ public record ClusterMember(String host, int port) {
 
     /** How Aeron names the node. The first endpoint is unused, but nodes of all releases compare this text. */
     String describe(int number) {
-        return number + ",localhost:" + port + "," + endpoint(CONSENSUS) + "," + endpoint(LOG) + ","
+        return number + ",localhost:" + port + "," + consensus() + "," + endpoint(LOG) + ","
                 + endpoint(CATCH_UP) + "," + archive();
     }
 
     /** Whether a {@code HOST:PORT} is one of this member's. */
     boolean hasEndpoint(String endpoint) {
         return IntStream.range(0, PORTS).mapToObj(this::endpoint).anyMatch(endpoint::equals);
+    }
+
+    boolean isLoopback() {
+        InetAddress address = new InetSocketAddress(host, port).getAddress();
+        return address != null && address.isLoopbackAddress();
+    }
+
+    String consensus() {
+        return endpoint(CONSENSUS);
     }
 
     String archive() {

@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
@@ -45,6 +46,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
     /** Null while Aeron is not running. */
     private volatile AeronNodeLifecycle node;
 
+    private volatile RaftLogExtent lastLog = RaftLogExtent.EMPTY;
     private volatile long logPosition;
     private volatile boolean isRestartDue;
     private volatile boolean isStepDownDue;
@@ -78,6 +80,11 @@ final class ClusterMembershipRunner implements AutoCloseable {
     /** How far the journal reaches in the Raft log. */
     long logPosition() {
         return logPosition;
+    }
+
+    /** The Raft log as it was when Aeron last started or stopped. */
+    RaftLogExtent lastLog() {
+        return lastLog;
     }
 
     boolean hasHistory() {
@@ -206,6 +213,7 @@ final class ClusterMembershipRunner implements AutoCloseable {
             }
         } finally {
             boolean isUnexpected = current.hasEnded();
+            lastLog = current.status().log();
             node = null;
             stopLeading();
             current.close();
@@ -237,9 +245,10 @@ final class ClusterMembershipRunner implements AutoCloseable {
                         log.mtu(),
                         context.settings().mtu());
             }
+            lastLog = log.extent();
             upkeep = new RaftSnapshotPolicy(
                     context.settings().logLength(), context.settings().logFileLength(), log.snapshots());
-            AeronNodeLifecycle next = new AeronNodeLifecycle(context, log.extent(), this::wake);
+            AeronNodeLifecycle next = new AeronNodeLifecycle(context, log, this::wake);
             next.start();
             node = next;
             hasStarted = true;

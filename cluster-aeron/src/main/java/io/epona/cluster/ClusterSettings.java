@@ -33,8 +33,6 @@ public record ClusterSettings(
     private static final int MAX_MEMBERS = 7;
     private static final int LAST_PORT = 65_535;
 
-    private static final int NETWORK_MTU = 1_408;
-    private static final int LOOPBACK_MTU = 8_192;
     private static final int MAX_LOG_FILE_LENGTH = 64 << 20;
     private static final int LOG_FILES = 8;
 
@@ -116,7 +114,7 @@ public record ClusterSettings(
     }
 
     int mtu() {
-        return network.mtu() != 0 ? network.mtu() : isOnOneMachine() ? LOOPBACK_MTU : NETWORK_MTU;
+        return network.mtuFor(members);
     }
 
     /** A power of two, and no shorter than a term buffer. */
@@ -133,10 +131,7 @@ public record ClusterSettings(
 
     /** Whether the nodes reach each other without a network. */
     boolean isOnOneMachine() {
-        return members.stream().allMatch(member -> {
-            InetAddress address = new InetSocketAddress(member.host(), member.port()).getAddress();
-            return address != null && address.isLoopbackAddress();
-        });
+        return members.stream().allMatch(ClusterMember::isLoopback);
     }
 
     /** The form that Aeron reads. */

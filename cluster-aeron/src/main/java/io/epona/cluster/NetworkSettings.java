@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import io.epona.cluster.net.ClusterDatagramCipher;
+import java.util.List;
 import io.epona.cluster.net.ClusterUdpSourcePorts;
 import io.epona.protocol.tls.TlsFiles;
 
@@ -21,6 +23,8 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
     private static final int MIN_MTU = 512;
     private static final int MAX_MTU = 8_192;
     private static final int FRAME_ALIGNMENT = 32;
+    private static final int NETWORK_MTU = 1_408;
+    private static final int LOOPBACK_MTU = 8_192;
 
     /** Validates the whole. */
     public NetworkSettings {
@@ -32,5 +36,15 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
                     "TLS between nodes needs both cluster.tls.certificate and cluster.tls.trust");
         }
         ClusterUdpSourcePorts.parse(sourcePorts);
+    }
+
+    /** The largest frame of a new Raft log of these members. */
+    public int mtuFor(List<ClusterMember> members) {
+        return mtu != 0 ? mtu : members.stream().allMatch(ClusterMember::isLoopback) ? LOOPBACK_MTU : NETWORK_MTU;
+    }
+
+    /** The length of the datagram that carries such a frame. */
+    public int datagramLength(int frameLength) {
+        return frameLength + (tls == null ? 0 : ClusterDatagramCipher.OVERHEAD);
     }
 }

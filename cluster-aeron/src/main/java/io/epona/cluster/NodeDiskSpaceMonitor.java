@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
@@ -51,13 +52,16 @@ final class NodeDiskSpaceMonitor {
     }
 
     /** @param reports of the others, with their disk usage if this node {@link #isSuspended} */
-    void run(ClusterMembershipRunner membership, NodeStatusReport own, List<NodeStatusReport> reports)
+    void run(ClusterMembershipRunner membership, NodeStatusReport own, List<NodeStatusReport> reports, ClusterView view)
             throws IOException {
         List<NodeStatusReport> all =
                 Stream.concat(Stream.of(own), reports.stream()).toList();
         boolean isEnough = all.stream().filter(each -> !each.health().isFull()).count()
                 >= context.settings().quorum();
-        if (isFull && !isSuspended && isEnough) {
+        long successors = reports.stream()
+                .filter(each -> !each.health().isFull() && view.members().get(each.node()).role() != Role.LAGGING)
+                .count();
+        if (isFull && !isSuspended && successors >= view.quorum()) {
             isSuspended = true;
             LOGGER.warn(
                     "disk is full, node is suspended until there is room: usable={} required={} directory={}",

@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.broker.replica.ClusterView;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -9,12 +11,12 @@ import java.io.IOException;
  *
  * @param members its {@code cluster.members}
  * @param journalId of its journal, 0 if there is none
- * @param term its leadership term; an earlier release reports it only as the leader
- * @param commitPosition its commit position
+ * @param term see {@link ClusterView.Member#term}; an earlier release reports it only as the leader
+ * @param logPosition see {@link ClusterView.Member#logPosition}
  * @param logStart where its Raft log begins; an earlier release reports it only as the leader
  */
 record NodeStateForJoin(
-        int node, String members, Phase phase, long journalId, long term, long commitPosition, long logStart) {
+        int node, String members, Phase phase, long journalId, long term, long logPosition, long logStart) {
     /** How far a node has come. */
     enum Phase {
         /** It has no data, and does not know yet whether the others have. */
@@ -30,13 +32,18 @@ record NodeStateForJoin(
         }
     }
 
+    /** This state with the end of a log, for a node without a leader, which does not know what is committed. */
+    NodeStateForJoin at(RaftLogExtent log) {
+        return new NodeStateForJoin(node, members, phase, journalId, log.lastTerm(), log.end(), logStart);
+    }
+
     void write(DataOutput out) throws IOException {
         out.writeInt(node);
         out.writeUTF(members);
         out.writeByte(phase.ordinal());
         out.writeLong(journalId);
         out.writeLong(term);
-        out.writeLong(commitPosition);
+        out.writeLong(logPosition);
         out.writeLong(logStart);
     }
 

@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.log.RaftLogExtent;
 import java.io.DataInput;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 /**
  * The status that a node reports to its peers. For a node of an earlier release it is assembled from three responses.
  *
+ * @param role as Raft has it, so never {@link Role#LAGGING}
  * @param clusterId 0 if it has none yet
  * @param log null if its Raft log is unknown or not reported
  * @param alarm see {@link ClusterView.Member#alarm}
@@ -22,7 +24,8 @@ record NodeStatusReport(
         long clusterId,
         RaftLogExtent log,
         String alarm,
-        Details details) {
+        Details details,
+        ReplicationStatus replication) {
     /** No node number, with which the response of an earlier release begins. */
     static final int MARK = 0x52455054;
 
@@ -54,7 +57,7 @@ record NodeStatusReport(
                     case FOLLOWS -> health.isFull() ? Role.DISK_FULL : Role.FOLLOWER;
                     case NEW, READY -> Role.STARTING;
                 };
-        return new NodeStatusReport(state, health, format, role, 0, null, "", Details.NONE);
+        return new NodeStatusReport(state, health, format, role, 0, null, "", Details.NONE, ReplicationStatus.NONE);
     }
 
     int node() {
@@ -66,7 +69,8 @@ record NodeStatusReport(
         return role.isHealthy() || role == Role.ELECTING;
     }
 
-    void write(DataOutput out) throws IOException {
+    /** @param hasReplication whether the caller has sent {@link PeerRequestServer#ASK_REPLICATION} */
+    void write(DataOutput out, boolean hasReplication) throws IOException {
         out.writeInt(MARK);
         state.write(out);
         health.write(out);
@@ -82,10 +86,13 @@ record NodeStatusReport(
         out.writeUTF(alarm);
         out.writeLong(details.termEnd());
         out.writeLong(details.diskUsage());
+        if (hasReplication) {
+            replication.write(out);
+        }
     }
 
     /** Reads what follows the {@link #MARK}. */
-    static NodeStatusReport read(DataInput in) throws IOException {
+    static NodeStatusReport read(DataInput in, boolean hasReplication) throws IOException {
         return new NodeStatusReport(
                 NodeStateForJoin.read(in.readInt(), in),
                 ClusterNodeHealth.read(in),
@@ -94,7 +101,8 @@ record NodeStatusReport(
                 in.readLong(),
                 in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
                 in.readUTF(),
-                new Details(in.readLong(), in.readLong()));
+                new Details(in.readLong(), in.readLong()),
+ hasReplication ? ReplicationStatus.read(in) : ReplicationStatus.NONE);
     }
 
     /** A role of a later release counts as one that does not participate. */

@@ -34,6 +34,7 @@ final class PeerConnection implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
+    private boolean hasReplication;
 
     /** Receives the length of each copied chunk; may throw to stop the copy. */
     @FunctionalInterface
@@ -77,6 +78,25 @@ final class PeerConnection implements AutoCloseable {
         return in;
     }
 
+    /** Asks for the replication status in all reports. False from an earlier release, which has closed the connection. */
+    boolean requestReplication() throws IOException {
+        hasReplication = isReportMark(request(PeerRequestServer.ASK_REPLICATION));
+        return hasReplication;
+    }
+
+    boolean hasReplication() {
+        return hasReplication;
+    }
+
+    private static boolean isReportMark(DataInputStream response) throws IOException {
+        try {
+            return response.readInt() == NodeStatusReport.MARK;
+        } catch (SocketException e) {
+            // An earlier release does not read the query, so its close resets the connection.
+            return false;
+        }
+    }
+
     /** Empty from an earlier release, which has closed the connection. */
     Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
             throws IOException {
@@ -87,15 +107,10 @@ final class PeerConnection implements AutoCloseable {
             protection.orElseThrow().writeKey(out);
         }
         out.flush();
-        try {
-            if (in.readInt() != NodeStatusReport.MARK) {
-                return Optional.empty();
-            }
-        } catch (SocketException e) {
-            // An earlier release does not read the query, so its close resets the connection.
+        if (!isReportMark(in)) {
             return Optional.empty();
         }
-        NodeStatusReport report = NodeStatusReport.read(in);
+        NodeStatusReport report = NodeStatusReport.read(in, hasReplication);
         if (isEncrypted()) {
             protection.orElseThrow().readKey(in);
         }

@@ -108,7 +108,7 @@ final class PeerHealthMonitor implements AutoCloseable {
         if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
         }
-        disk.run(membership, own, reports);
+        disk.run(membership, own, reports, view);
         checks.run(membership, head, reports, view);
         context.directory().remember(head.clusterId());
     }

@@ -46,6 +46,9 @@ final class PeerRequestServer implements AutoCloseable {
     /** A copy of this node's files has failed its verification. */
     static final int ASK_SCRUB = 6;
 
+    /** Makes the following reports on this connection include the replication status. The response is a report's mark. */
+    static final int ASK_REPLICATION = 7;
+
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerRequestServer.class);
     private static final int REQUEST_TIMEOUT_MS = 10_000;
     private static final int MAX_CALLERS = 32;
@@ -146,6 +149,7 @@ final class PeerRequestServer implements AutoCloseable {
         boolean isAuthenticated = socket instanceof SSLSocket;
         DataInputStream in = new DataInputStream(new BufferedInputStream(input));
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+        boolean hasReplication = false;
         int request;
         do {
             if (in.readInt() != MAGIC || in.readUnsignedByte() != VERSION) {
@@ -157,7 +161,11 @@ final class PeerRequestServer implements AutoCloseable {
                 throw new ProtocolException("it does not speak TLS, which this node requires");
             }
             switch (request) {
-                case ASK_REPORT -> report(in, out, isAuthenticated);
+                case ASK_REPORT -> report(in, out, isAuthenticated, hasReplication);
+                case ASK_REPLICATION -> {
+                    hasReplication = true;
+                    out.writeInt(NodeStatusReport.MARK);
+                }
                 case ASK_FILES -> give(caller, out);
                 case ASK_SCRUB -> node.scrub();
                 case ASK_HEALTH ->
@@ -167,11 +175,11 @@ final class PeerRequestServer implements AutoCloseable {
                 default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
             }
             out.flush();
-        } while (request == ASK_REPORT);
+        } while (request == ASK_REPORT || request == ASK_REPLICATION);
     }
 
-    private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated) throws IOException {
-        node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out);
+    private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated, boolean hasReplication) throws IOException {
+        node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
         if (isAuthenticated) {
             ClusterDatagramCipher protection = network.protection().orElseThrow();
             protection.readKey(in);

@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import java.util.Map;
+import java.util.stream.IntStream;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.net.ClusterDatagramCipher;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class PeerStatusPoller implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerStatusPoller.class);
 
+    private final ClusterSettings settings;
     private final ClusterSocketFactory network;
     private final List<Peer> peers = new ArrayList<>();
     private final ExecutorService callers =
@@ -32,29 +35,37 @@ final class PeerStatusPoller implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** What is known of a member; {@code report} is null before its first response. */
-    private record Contact(NodeStatusReport report, boolean isCurrent, boolean isEncrypted, long respondedNs) {}
+    private record Contact(NodeStatusReport report, boolean isCurrent, boolean isEncrypted, long respondedNs) {
+        long silentMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - respondedNs);
+        }
+    }
 
     private final class Peer {
-        private final int node;
         private final ClusterMember member;
         private final ChangedConditionLogger rejection = new ChangedConditionLogger();
         private PeerConnection call;
+
+        /** True until it is known otherwise, so that a member that never responds does not count as connected. */
+        private volatile boolean answersProbes = true;
         private volatile Contact contact = new Contact(null, false, false, System.nanoTime());
 
-        Peer(int node, ClusterMember member) {
-            this.node = node;
+        Peer(ClusterMember member) {
             this.member = member;
         }
 
         Optional<NodeStatusReport> ask(NodeStatusReport.Query query) {
             boolean wasConnected = call != null;
             try {
-                call = wasConnected ? call : new PeerConnection(network.connect(member));
+                if (!wasConnected) {
+                    reconnect();
+                }
                 boolean isEncrypted = call.isEncrypted();
                 Optional<NodeStatusReport> current = call.report(query, network.protection());
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
+                answersProbes = call.hasReplication();
                 contact = new Contact(
                         current.isPresent() ? current.get() : askEarlierRelease(),
                         true,
@@ -72,6 +83,14 @@ final class PeerStatusPoller implements AutoCloseable {
                 }
                 contact = new Contact(contact.report(), false, contact.isEncrypted(), contact.respondedNs());
                 return Optional.empty();
+            }
+        }
+
+        private void reconnect() throws IOException {
+            call = connect(member);
+            if (!call.requestReplication()) {
+                disconnect();
+                call = connect(member);
             }
         }
 
@@ -100,10 +119,11 @@ final class PeerStatusPoller implements AutoCloseable {
     }
 
     PeerStatusPoller(ClusterSettings settings, ClusterSocketFactory network) {
+        this.settings = settings;
         this.network = network;
         for (int node = 0; node < settings.members().size(); node++) {
             if (node != settings.node()) {
-                peers.add(new Peer(node, settings.members().get(node)));
+                peers.add(new Peer(settings.members().get(node)));
             }
         }
     }
@@ -149,42 +169,62 @@ final class PeerStatusPoller implements AutoCloseable {
         return new PeerConnection(network.connect(member));
     }
 
-    /** The other members for a {@link ClusterView}, in their order. */
-    List<ClusterView.Member> members() {
+    /** Whether a member runs a release that echoes full-size probes, as far as is known. */
+    boolean answersProbes(int node) {
+        return peers.get(node < settings.node() ? node : node - 1).answersProbes;
+    }
+
+    /**
+     * All members for a {@link ClusterView}, in their order.
+     *
+     * @param own null before this node has a report
+     */
+    List<ClusterView.Member> members(NodeStatusReport own) {
         boolean isSealing =
                 network.protection().map(ClusterDatagramCipher::isSealing).orElse(false);
-        return peers.stream()
-                .map(peer -> {
-                    Contact contact = peer.contact;
-                    long silentMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - contact.respondedNs());
-                    Role role = contact.isCurrent() ? contact.report().role() : Role.UNREACHABLE;
-                    return member(
-                            peer.node,
-                            peer.member,
-                            role,
-                            contact.report(),
-                            silentMs,
-                            isSealing && contact.isEncrypted());
-                })
+        List<Contact> contacts = new ArrayList<>(peers.stream().map(peer -> peer.contact).toList());
+        contacts.add(settings.node(), new Contact(own, true, network.isTlsRequired(), System.nanoTime()));
+        Optional<Contact> leader = contacts.stream()
+                .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
+                .max(Comparator.comparing(contact -> contact.report().state().term()));
+        return IntStream.range(0, contacts.size())
+                .mapToObj(node -> member(node, contacts.get(node), leader, isSealing))
                 .toList();
     }
 
-    /** @param report null if there never was one */
-    static ClusterView.Member member(
-            int node, ClusterMember address, Role role, NodeStatusReport report, long silentMs, boolean isEncrypted) {
-        return report == null
-                ? new ClusterView.Member(node, address.text(), role, -1, 0, silentMs, 0, 0, isEncrypted, "")
-                : new ClusterView.Member(
-                        node,
-                        address.text(),
-                        role,
-                        report.state().term(),
-                        report.state().commitPosition(),
-                        silentMs,
-                        report.format().supported(),
-                        report.format().active(),
-                        isEncrypted,
-                        report.alarm());
+    /** @param leader the last that is known. Only it sees acknowledgements, so its lags apply, plus the time that it is silent. */
+    private ClusterView.Member member(int node, Contact contact, Optional<Contact> leader, boolean isSealing) {
+        String address = settings.members().get(node).text();
+        boolean isSelf = node == settings.node();
+        long silentMs = isSelf ? 0 : contact.silentMs();
+        boolean isEncrypted = isSealing && contact.isEncrypted();
+        long lagMs = leader.map(known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs()))
+                .orElse(0L);
+        NodeStatusReport report = contact.report();
+        if (report == null) {
+            Role role = isSelf ? Role.STARTING : Role.UNREACHABLE;
+            return new ClusterView.Member(node, address, role, -1, 0, silentMs, 0, 0, isEncrypted, "", lagMs, Map.of());
+        }
+        Role role = contact.isCurrent() ? report.role() : Role.UNREACHABLE;
+        long term = report.state().term();
+        if (role == Role.FOLLOWER && isSelf && leader.filter(known -> known.report().state().term() == term).isEmpty()) {
+            role = Role.ELECTING;
+        } else if (role == Role.FOLLOWER && lagMs > ClusterView.MAX_LAG_MS) {
+            role = Role.LAGGING;
+        }
+        return new ClusterView.Member(
+                node,
+                address,
+                role,
+                term,
+                report.state().logPosition(),
+                silentMs,
+                report.format().supported(),
+                report.format().active(),
+                isEncrypted,
+                report.alarm(),
+                lagMs,
+                report.replication().echoAgesMs());
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.epona.cluster;
 
+import io.epona.cluster.progress.ReplicationStatus;
+import io.epona.cluster.progress.PeerProgress;
+import java.util.function.IntPredicate;
+import java.util.TreeMap;
+import java.util.List;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.log.RaftLogExtent;
 import java.util.NavigableMap;
@@ -10,8 +15,22 @@ import java.util.NavigableMap;
  * @param role leader, follower or electing
  * @param term the leadership term that it has last joined
  * @param termBases for each term in its log, where that begins
+ * @param electedNs when its last election ended
  */
-record RaftStatus(Role role, long term, long commitPosition, RaftLogExtent log, NavigableMap<Long, Long> termBases) {
+record RaftStatus(Role role, long term, long commitPosition, RaftLogExtent log, NavigableMap<Long, Long> termBases, long electedNs, List<PeerProgress> peers) {
+    /** Before its first election. */
+    static RaftStatus starting(RaftLogExtent log) {
+        return new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>(), 0, List.of());
+    }
+
+    /** @param node the number of this node */
+    ReplicationStatus replication(int node, IntPredicate answersProbes) {
+        long nowNs = System.nanoTime();
+        return role == Role.LEADER
+                ? ReplicationStatus.ofLeader(node, electedNs, peers, answersProbes, nowNs)
+                : ReplicationStatus.ofFollower(peers, answersProbes, nowNs);
+    }
+
     /** Where the entries of a term and all earlier ones end; {@link Long#MAX_VALUE} if no later term is known. */
     long endOf(long earlierTerm) {
         return termBases.tailMap(earlierTerm, false).values().stream()

@@ -128,6 +128,7 @@ final class Resync {
         NodeStateForJoin leader = found.get().state();
         // An earlier release reports no term as a follower, and gives no files as the leader.
         Optional<NodeStatusReport> source = choose(others.stream()
+                .filter(other -> other == found.get() || !found.get().replication().isLagging(other.node()))
                 .filter(other -> other.log() == null
                         ? other.role() == Role.FOLLOWER
                         : other.role().isHealthy() && other.state().term() == leader.term()));
@@ -142,9 +143,9 @@ final class Resync {
             return false;
         }
         return copy(source.get(), copied -> {
-            if (copied.end() < leader.commitPosition() || copied.lastTerm() < leader.term()) {
+            if (copied.end() < leader.logPosition() || copied.lastTerm() < leader.term()) {
                 throw new IOException(
-                        "it is behind the leader: end=" + copied.end() + " committed=" + leader.commitPosition());
+                        "it is behind the leader: end=" + copied.end() + " committed=" + leader.logPosition());
             } else if (!isConfirmed.join()) {
                 throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
             }

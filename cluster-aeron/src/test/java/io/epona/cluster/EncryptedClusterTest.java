@@ -102,7 +102,7 @@ class EncryptedClusterTest {
             socket.send(new DatagramPacket(new byte[64], 64, consensus));
         }
         cluster.await(() -> cluster.view(0).counters().droppedDatagrams() > before, "it is counted");
-        assertTrue(UdpReachabilityProbe.reaches(consensus));
+        assertTrue(UdpReachabilityProbe.reaches(consensus, UdpReachabilityProbe.MIN_LENGTH));
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.epona.cluster.net;
 
+import java.util.OptionalLong;
+import java.util.HashMap;
+import java.util.Map;
 import io.aeron.CommonContext;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.driver.DataPacketDispatcher;
@@ -40,6 +43,9 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final ClusterUdpSourcePorts sourcePorts;
     private final ToIntFunction<String> memberAt;
     private final Set<Integer> takenPorts = new HashSet<>();
+
+    /** The open sending sockets by the {@code HOST:PORT} to which they send. */
+    private final Map<String, Outbound> outbound = new HashMap<>();
 
     /** Null without TLS. */
     private final ClusterDatagramCipher protection;
@@ -97,6 +103,20 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         selector.wakeup();
     }
 
+    /** Sends a {@link UdpReachabilityProbe} from Aeron's socket for a {@code HOST:PORT}, so that it meets the same firewall rules. */
+    public void probe(String endpoint, int length) {
+        Outbound socket = outbound.get(endpoint);
+        if (socket != null) {
+            socket.probe(length);
+        }
+    }
+
+    /** When the last echo of a {@link #probe} arrived. */
+    public OptionalLong echoNs(String endpoint) {
+        Outbound socket = outbound.get(endpoint);
+        return socket == null ? OptionalLong.empty() : socket.echoNs;
+    }
+
     private static void onReadable(SelectionKey key) {
         ((Readiness) key.attachment()).isReadable = true;
     }
@@ -149,24 +169,44 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     /** Sends data, and receives status messages and requests to retransmit. */
     private final class Outbound extends SendChannelEndpoint {
         private final Readiness readiness = new Readiness();
+        private final String endpoint;
         private final int receiver;
+        private OptionalLong echoNs = OptionalLong.empty();
         private long quietUntilNs = System.nanoTime();
 
         Outbound(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
             super(channel, status, driver);
-            receiver = memberAt.applyAsInt(channel.channelUri().get(CommonContext.ENDPOINT_PARAM_NAME, ""));
+            endpoint = channel.channelUri().get(CommonContext.ENDPOINT_PARAM_NAME, "");
+            receiver = memberAt.applyAsInt(endpoint);
         }
 
         @Override
         public void openDatagramChannel(AtomicCounter status) {
             super.openDatagramChannel(status);
             register(this, readiness);
+            outbound.put(endpoint, this);
+        }
+
+        @Override
+        public void close() {
+            outbound.remove(endpoint, this);
+            super.close();
+        }
+
+        void probe(int length) {
+            if (sendDatagramChannel.isConnected()) {
+                UdpReachabilityProbe.send(sendDatagramChannel, length);
+            }
         }
 
         @Override
         public InetSocketAddress receive(ByteBuffer buffer) {
             InetSocketAddress from = readiness.isReadable ? super.receive(buffer) : null;
             readiness.isReadable = from != null;
+            if (from != null && UdpReachabilityProbe.isEcho(buffer)) {
+                echoNs = OptionalLong.of(System.nanoTime());
+                return null;
+            }
             return from;
         }
 

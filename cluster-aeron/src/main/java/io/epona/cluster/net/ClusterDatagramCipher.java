@@ -32,6 +32,10 @@ public final class ClusterDatagramCipher {
     static final int TAG_LENGTH = 16;
 
     private static final int HEADER_LENGTH = 16;
+
+    /** How much longer encryption makes a datagram. */
+    public static final int OVERHEAD = HEADER_LENGTH + TAG_LENGTH;
+
     private static final int MARKER_OFFSET = 4;
     private static final int SEQUENCE_OFFSET = 8;
     private static final byte MARKER = (byte) 0xE1;

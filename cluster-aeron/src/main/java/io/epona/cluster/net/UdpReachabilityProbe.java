@@ -9,25 +9,32 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
-/** Finds out whether datagrams reach a port of another node. A node echoes the probe, and its system rejects it on a closed port. */
+/**
+ * Finds out whether datagrams of some length reach a port of another node. A probe is a fixed text and padding. A node answers it
+ * with a short echo, and its system rejects it on a closed port.
+ */
 public final class UdpReachabilityProbe {
+    /** The length of a probe without padding, the only one that earlier releases answer. */
+    public static final int MIN_LENGTH = 16;
+
     private static final byte[] PROBE = "EPONA-UDP-PROBE?".getBytes(StandardCharsets.US_ASCII);
-    private static final byte ECHO_MARK = '!';
+    private static final byte[] ECHO = "EPONA-UDP-PROBE!".getBytes(StandardCharsets.US_ASCII);
     private static final int ATTEMPTS = 3;
     private static final int TIMEOUT_MS = 200;
 
     private UdpReachabilityProbe() {}
 
     /** Whether anything comes back; blocks for up to 600 ms. */
-    public static boolean reaches(InetSocketAddress address) throws IOException {
+    public static boolean reaches(InetSocketAddress address, int length) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(address);
             socket.setSoTimeout(TIMEOUT_MS);
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 try {
-                    socket.send(new DatagramPacket(PROBE, PROBE.length));
-                    socket.receive(new DatagramPacket(new byte[PROBE.length], PROBE.length));
+                    socket.send(new DatagramPacket(Arrays.copyOf(PROBE, length), length));
+                    socket.receive(new DatagramPacket(new byte[ECHO.length], ECHO.length));
                     return true;
                 } catch (SocketTimeoutException e) {
                     // Datagrams get lost, so one silence proves nothing.
@@ -39,16 +46,39 @@ public final class UdpReachabilityProbe {
         }
     }
 
+    /** Sends a probe on a connected channel, without waiting for the echo. */
+    static void send(DatagramChannel channel, int length) {
+        try {
+            channel.write(ByteBuffer.wrap(Arrays.copyOf(PROBE, length)));
+        } catch (IOException e) {
+            // No echo comes, as for a probe that is lost.
+        }
+    }
+
+    /** Whether a datagram that was just received is an echo. */
+    static boolean isEcho(ByteBuffer received) {
+        return startsWith(received, ECHO);
+    }
+
     /** Echoes a datagram that was just received if it is a probe. The echo is no probe, so two nodes cannot be made to loop. */
     static boolean echo(DatagramChannel channel, ByteBuffer received, InetSocketAddress from) {
-        if (received.position() != PROBE.length
-                || !received.slice(0, PROBE.length).equals(ByteBuffer.wrap(PROBE))) {
+        if (!startsWith(received, PROBE)) {
             return false;
         }
         try {
-            channel.send(ByteBuffer.wrap(PROBE.clone()).put(PROBE.length - 1, ECHO_MARK), from);
+            channel.send(ByteBuffer.wrap(ECHO), from);
         } catch (IOException e) {
             // The prober then reports the port as unreachable.
+        }
+        return true;
+    }
+
+    /** Every datagram passes here, so it allocates nothing. */
+    private static boolean startsWith(ByteBuffer received, byte[] text) {
+        for (int i = 0; i < text.length; i++) {
+            if (i == received.position() || received.get(i) != text[i]) {
+                return false;
+            }
         }
         return true;
     }

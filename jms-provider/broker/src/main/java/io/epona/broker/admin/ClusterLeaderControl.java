@@ -35,7 +35,7 @@ public final class ClusterLeaderControl {
             return false;
         } else if (!view.canStop(view.node())) {
             throw rejection("leader cannot step down, the other nodes do not form a quorum: leader=" + view.node()
-                    + " healthyFollowers=" + (view.healthyCount() - 1) + " quorum=" + view.quorum());
+                    + " healthyFollowers=" + view.remainingWithout(view.node()) + " quorum=" + view.quorum());
         }
         return true;
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import java.util.stream.Collectors;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
@@ -23,6 +24,8 @@ final class ClusterReport implements Report {
             "effectsVersion",
             "encrypted",
             "alarm",
+            "lagMs",
+            "echoAgesMs",
             "reportedBy",
             "clusterId",
             "elections",
@@ -64,12 +67,14 @@ final class ClusterReport implements Report {
                 member.address(),
                 member.role().label(),
                 member.term(),
-                member.commitPosition(),
+                member.logPosition(),
                 member.silentMs(),
                 (long) member.supportedEffectsVersion(),
                 (long) member.activeEffectsVersion(),
                 member.isEncrypted(),
                 member.alarm(),
+                member.lagMs(),
+                member.echoAgesMs().entrySet().stream().map(age -> age.getKey() + "=" + age.getValue()).collect(Collectors.joining(",")),
                 (long) view.node(),
                 view.clusterId(),
                 counters.elections(),

@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import java.util.Map;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -13,11 +14,16 @@ import java.util.Optional;
  * @param members in the order of their numbers
  */
 public record ClusterView(int node, long clusterId, List<Member> members, Counters counters) {
+    /** A member with a longer {@link Member#lagMs} is not healthy. */
+    public static final long MAX_LAG_MS = 3_000;
+
     /** A member's role. */
     public enum Role {
         LEADER,
         /** Replicates the leader's log. */
         FOLLOWER,
+        /** Follows the leader, but lags by more than {@link ClusterView#MAX_LAG_MS}. */
+        LAGGING,
         /** Has no leader, or is catching up with one. */
         ELECTING,
         /** Checks or opens its files, or waits for the other members. */
@@ -44,25 +50,45 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
      * A member. An unreachable one has the values of its last response, or zeros.
      *
      * @param address its entry in {@code cluster.members}
-     * @param term its leadership term, -1 if that is not known
-     * @param commitPosition up to where it knows the Raft log to be committed
+     * @param term its leadership term; without a leader, the last term in its Raft log; -1 if that is not known
+     * @param logPosition up to where it knows the Raft log to be committed; without a leader, where its Raft log ends
      * @param silentMs the time since its last response
      * @param supportedEffectsVersion 0 if that is not known
      * @param activeEffectsVersion 0 if that is not known
      * @param isEncrypted whether the traffic with it is; for the node itself, whether it accepts no other traffic
      * @param alarm empty unless it keeps committed data that the quorum lacks; then the directory of that data
+     * @param lagMs the time since it had last acknowledged all of the leader's log and answered a full-size datagram; for the
+     *     leader, since a quorum had; 0 if that is not known
+     * @param echoAgesMs for each member that it probes, the time since that one answered a full-size datagram, as of its last
+     *     response
      */
     public record Member(
             int node,
             String address,
             Role role,
             long term,
-            long commitPosition,
+            long logPosition,
             long silentMs,
             int supportedEffectsVersion,
             int activeEffectsVersion,
             boolean isEncrypted,
-            String alarm) {}
+            String alarm,
+            long lagMs,
+            Map<Integer, Long> echoAgesMs) {
+        /** Also true of a leader whose log no quorum replicates, although it keeps its role. */
+        public boolean isLagging() {
+            return lagMs > MAX_LAG_MS;
+        }
+
+        /** Whether full-size datagrams pass between the two, in both directions. */
+        public boolean isConnectedTo(Member other) {
+            return Math.max(echoAgesMs.getOrDefault(other.node, 0L), other.echoAgesMs.getOrDefault(node, 0L)) <= MAX_LAG_MS;
+        }
+
+        private boolean hasHeardWithin(Member other, long durationMs) {
+            return !echoAgesMs.containsKey(other.node) || echoAgesMs.get(other.node) + silentMs <= durationMs;
+        }
+    }
 
     /**
      * Of the node itself, since its process started.
@@ -86,7 +112,7 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
 
     /** How many bytes of the Raft log a member is behind the leader; 0 without a leader. */
     public long lag(Member member) {
-        return leader().map(leader -> Math.max(0, leader.commitPosition() - member.commitPosition()))
+        return leader().map(leader -> Math.max(0, leader.logPosition() - member.logPosition()))
                 .orElse(0L);
     }
 
@@ -108,6 +134,33 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
 
     /** Whether the other members are a quorum without this one. */
     public boolean canStop(int number) {
-        return healthyCount() - (members.get(number).role().isHealthy() ? 1 : 0) >= quorum();
+        return remainingWithout(number) >= quorum();
+    }
+
+    /**
+     * How many members still replicate if this one stops. If it is the leader, any follower may be elected, even a lagging one, so
+     * the one that is connected to the fewest counts.
+     */
+    public int remainingWithout(int number) {
+        List<Member> others = members.stream()
+                .filter(member -> member.node() != number && member.role().isHealthy())
+                .toList();
+        if (members.get(number).role() != Role.LEADER) {
+            return others.size();
+        }
+        return members.stream()
+                .filter(next -> others.contains(next) || next.role() == Role.LAGGING)
+                .mapToInt(next -> 1 + (int) others.stream().filter(other -> other != next && next.isConnectedTo(other)).count())
+                .reduce(others.size(), Math::min);
+    }
+
+    /** Whether all the evidence by which {@link #canStop} counts a follower or a link is at most this old. */
+    public boolean isFreshWithout(int number, long durationMs) {
+        List<Member> followers = members.stream()
+                .filter(member -> member.node() != number && member.role() == Role.FOLLOWER)
+                .toList();
+        boolean needsLinks = members.get(number).role() == Role.LEADER;
+        return followers.stream().allMatch(one -> one.lagMs() <= durationMs
+                && followers.stream().allMatch(other -> !needsLinks || !one.isConnectedTo(other) || one.hasHeardWithin(other, durationMs)));
     }
 }

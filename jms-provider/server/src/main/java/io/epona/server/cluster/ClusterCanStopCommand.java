@@ -1,5 +1,8 @@
 package io.epona.server.cluster;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.broker.replica.ClusterView;
 import io.epona.server.monitor.ClusterHealthFindings;
 import io.epona.server.shell.AdminCommandOptions;
@@ -32,6 +35,8 @@ import picocli.CommandLine.Parameters;
             "4:the cluster would lose its quorum"
         })
 final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     @Parameters(paramLabel = "NODE", description = "Node number, as in cluster.node.")
     private int node;
 
@@ -46,16 +51,12 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         options.applyLogging();
-        ClusterView view = ClusterStatusQuery.read(options);
-        if (node < 0 || node >= view.members().size()) {
-            throw new CommandFailedException(
-                    CliExitCode.USAGE,
-                    "no such node: node=" + node + " allowed=0.."
-                            + (view.members().size() - 1),
-                    null);
+        ClusterView view;
+        try (EponaAdmin admin = options.connect()) {
+            view = readFreshView(admin);
         }
         boolean canStop = view.canStop(node);
-        long remaining = view.healthyCount() - (view.members().get(node).role().isHealthy() ? 1 : 0);
+        long remaining = view.remainingWithout(node);
         try (PrintWriter out = options.output()) {
             if (options.isJson()) {
                 Map<String, Object> fields = new LinkedHashMap<>();
@@ -71,5 +72,28 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
             }
         }
         return canStop ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    /**
+     * A follower or a link that has just failed still counts for a few seconds. So this waits until each has either worked since the
+     * command began, or counts no more.
+     */
+    private ClusterView readFreshView(EponaAdmin admin) throws CommandFailedException, JMSException {
+        ClusterView view = ClusterStatusQuery.read(admin);
+        if (node < 0 || node >= view.members().size()) {
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
+                    "no such node: node=" + node + " allowed=0.."
+                            + (view.members().size() - 1),
+                    null);
+        }
+        long startNs = System.nanoTime();
+        long elapsedMs = 0;
+        while (view.canStop(node) && !view.isFreshWithout(node, elapsedMs)) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+            elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            view = ClusterStatusQuery.read(admin);
+        }
+        return view;
     }
 }

@@ -46,12 +46,14 @@ final class DoctorClusterCheck {
     void run(ServerConfiguration configuration, Instant now) throws IOException {
         try {
             List<ClusterMember> members = ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS));
-            TlsFiles tls = ClusterNodeConfigurer.network(configuration).tls();
+            NetworkSettings network = ClusterNodeConfigurer.network(configuration);
+            TlsFiles tls = network.tls();
+            int datagramLength = network.datagramLength(network.mtuFor(members));
             checkCertificate(tls, now);
             int own = configuration.has(ConfigKey.CLUSTER_NODE) ? configuration.integer(ConfigKey.CLUSTER_NODE) : -1;
             for (int node = 0; node < members.size(); node++) {
                 if (node != own) {
-                    checkPorts(node, members.get(node));
+                    checkPorts(node, members.get(node), datagramLength);
                 } else if (tls != null) {
                     InterNodeTls.requireCertificateFor(members.get(node).host(), tls);
                 }
@@ -79,16 +81,29 @@ final class DoctorClusterCheck {
         }
     }
 
-    private void checkPorts(int node, ClusterMember member) {
+    private void checkPorts(int node, ClusterMember member, int datagramLength) {
         String who = "node " + node + " ";
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
             List<Integer> blocked = new ArrayList<>();
+            List<Integer> narrow = new ArrayList<>();
             for (int offset = 0; offset < ClusterMember.PORTS; offset++) {
                 InetSocketAddress address = new InetSocketAddress(socket.getInetAddress(), member.port() + offset);
-                if (!UNPROBED_PORT_OFFSETS.contains(offset) && !UdpReachabilityProbe.reaches(address)) {
-                    blocked.add(address.getPort());
+                if (UNPROBED_PORT_OFFSETS.contains(offset)) {
+                    continue;
                 }
+                if (!UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH)) {
+                    blocked.add(address.getPort());
+                } else if (dropsLargeDatagrams(address, datagramLength)) {
+                    narrow.add(address.getPort());
+                }
+            }
+            if (!narrow.isEmpty()) {
+                report.addFinding(
+                        CLUSTER,
+                        who + "receives small datagrams, but no full-size ones: host=" + member.host() + " ports=" + narrow
+                                + " length=" + datagramLength,
+                        "raise the network's MTU or let IP fragments pass, or start a new cluster with a lower cluster.mtu");
             }
             if (!blocked.isEmpty()) {
                 report.addFinding(
@@ -103,6 +118,12 @@ final class DoctorClusterCheck {
                     who + "is unreachable: host=" + member.host() + " port=" + member.port() + " cause=" + e,
                     "start it, or open that TCP port between the nodes");
         }
+    }
+
+    /** An earlier release answers no padded probe, however short, so its silence says nothing about the network. */
+    private static boolean dropsLargeDatagrams(InetSocketAddress address, int length) throws IOException {
+        return UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH + 1)
+                && !UdpReachabilityProbe.reaches(address, length);
     }
 
     private void checkBuffer(String name) throws IOException {

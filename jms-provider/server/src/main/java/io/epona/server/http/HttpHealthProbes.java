@@ -1,5 +1,6 @@
 package io.epona.server.http;
 
+import io.epona.broker.replica.ClusterView;
 import java.util.List;
 import java.util.Map;
 
@@ -31,7 +32,12 @@ final class HttpHealthProbes {
     private HttpHandlerResponse ready(HttpHandlerRequest request) {
         boolean isServing =
                 local.broker().filter(broker -> broker.responds(BUSY_MS)).isPresent();
-        return isServing ? status("ready") : unavailable(local.unavailability());
+        if (!isServing) {
+            return unavailable(local.unavailability());
+        }
+        return local.view().filter(view -> view.self().isLagging()).isPresent()
+                ? unavailable("no quorum replicates the leader's log: " + local.role())
+                : status("ready");
     }
 
     /** Reports whether the node counts towards the quorum. For a single broker, this equals readiness. */
@@ -42,9 +48,9 @@ final class HttpHealthProbes {
             return unavailable("node does not respond: " + local.role());
         }
         return local.view()
-                .map(view -> view.self().role())
-                .filter(role -> role.isHealthy() && !local.hasFailed())
-                .map(role -> status(role.label()))
+                .map(ClusterView::self)
+                .filter(self -> self.role().isHealthy() && !self.isLagging() && !local.hasFailed())
+                .map(self -> status(self.role().label()))
                 .orElseGet(() -> unavailable("node is not a healthy member: " + local.role()));
     }
 

@@ -87,7 +87,8 @@ final class LocalNodeState {
         return view().map(view -> "role=" + view.self().role().label() + " leader="
                         + view.leader()
                                 .map(leader -> Integer.toString(leader.node()))
-                                .orElse("none"))
+                                .orElse("none")
+                        + (view.self().isLagging() ? " lagMs=" + view.self().lagMs() : ""))
                 .orElse("role=" + ClusterView.Role.STARTING.label());
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class ClusterHealthFindings {
     private ClusterHealthFindings() {}
 
-    /** Returns the most severe first: divergence, loss of quorum, then each unhealthy member. */
+    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, then broken links. */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
         for (Member member : view.members()) {
@@ -35,12 +35,47 @@ public final class ClusterHealthFindings {
                             + " Start the missing nodes, and check the network between the nodes."));
         }
         view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
+        findings.addAll(ofLinks(view));
         return findings;
+    }
+
+    /** Followers need the links between them only after a failover, so nothing else shows that one is broken. */
+    private static List<HealthFinding> ofLinks(ClusterView view) {
+        List<Member> followers = view.members().stream()
+                .filter(member -> member.role() == ClusterView.Role.FOLLOWER)
+                .toList();
+        return followers.stream()
+                .flatMap(one -> followers.stream()
+                        .filter(other -> one.node() < other.node() && !one.isConnectedTo(other))
+                        .map(other -> brokenLink(one, other)))
+                .toList();
+    }
+
+    private static HealthFinding brokenLink(Member one, Member other) {
+        String state = "cannot exchange full-size datagrams with node " + other.node() + ", so a failover may fail";
+        String remedy = "run epona doctor on both, and check the firewall and the MTU between them";
+        return new HealthFinding(
+                subject(one),
+                state + ": address=" + one.address() + " other=" + other.address(),
+                remedy,
+                "Node " + one.node() + " " + state + ". " + FindingPhrases.sentence(remedy));
     }
 
     private static Optional<HealthFinding> ofRole(ClusterView view, Member member) {
         return switch (member.role()) {
             case LEADER, FOLLOWER -> Optional.empty();
+            case LAGGING ->
+                view.leader().filter(leader -> !leader.isConnectedTo(member)).isPresent()
+                        ? unhealthy(
+                                view,
+                                member,
+                                "cannot exchange full-size datagrams with the leader",
+                                "run epona doctor on both, and check the firewall and the MTU between them")
+                        : unhealthy(
+                                view,
+                                member,
+                                "does not keep up with the leader's log",
+                                "if this persists, check its log and its disk, and run epona doctor on it and on the leader");
             case ELECTING ->
                 unhealthy(
                         view,

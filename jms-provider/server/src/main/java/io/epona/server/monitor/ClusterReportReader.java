@@ -1,5 +1,6 @@
 package io.epona.server.monitor;
 
+import java.util.stream.Collectors;
 import static io.epona.server.monitor.BrokerStatusSnapshot.is;
 import static io.epona.server.monitor.BrokerStatusSnapshot.number;
 
@@ -56,7 +57,13 @@ public final class ClusterReportReader {
                 (int) number(row, "supportedEffectsVersion"),
                 (int) number(row, "effectsVersion"),
                 is(row, "encrypted"),
-                row.get("alarm").toString());
+                row.get("alarm").toString(),
+                // Earlier releases lack these two columns.
+                (Long) row.getOrDefault("lagMs", 0L),
+                Arrays.stream(row.getOrDefault("echoAgesMs", "").toString().split(","))
+                        .filter(age -> !age.isEmpty())
+                        .map(age -> age.split("="))
+                        .collect(Collectors.toMap(age -> Integer.valueOf(age[0]), age -> Long.valueOf(age[1]))));
     }
 
     /** A role that a later release has added must not count towards the quorum. */

@@ -54,8 +54,9 @@ public final class ClusterStatusJsonFields {
             fields.put("supportedEffectsVersion", (long) member.supportedEffectsVersion());
         }
         fields.put("term", member.term());
-        fields.put("logPosition", member.commitPosition());
+        fields.put("logPosition", member.logPosition());
         fields.put("behind", view.lag(member));
+        fields.put("lagMs", member.lagMs());
         fields.put("silentMs", member.silentMs());
         fields.put("healthy", member.role().isHealthy());
         fields.put("canStop", view.canStop(member.node()));

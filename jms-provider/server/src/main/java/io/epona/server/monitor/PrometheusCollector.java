@@ -76,7 +76,7 @@ public final class PrometheusCollector {
         Member self = view.self();
         Map<String, Object> node = new HashMap<>(ClusterStatusJsonFields.of(view));
         node.put("term", self.term());
-        node.put("logPosition", self.commitPosition());
+        node.put("logPosition", self.logPosition());
         node.put("memberCount", (long) view.members().size());
         node.put("ownAlarm", self.alarm());
         List<MetricSnapshot> snapshots = new ArrayList<>();

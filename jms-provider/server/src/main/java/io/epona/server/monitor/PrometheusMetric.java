@@ -294,7 +294,7 @@ public enum PrometheusMetric {
             MetricScope.CLUSTER,
             "commit_position_bytes",
             "logPosition",
-            "Commit position of the Raft log, as known to this node"),
+            "Commit position of the Raft log, as known to this node; without a leader, the end of its log"),
     /** Size. */
     MEMBERS(MetricScope.CLUSTER, "members", "memberCount", "Configured cluster members"),
     /** Redundancy. */
@@ -344,6 +344,12 @@ public enum PrometheusMetric {
             "lag_bytes",
             "behind",
             "Replication lag of the member's commit position behind the leader's; 0 without a leader"),
+    /** Replication lag as a time. */
+    MEMBER_LAG_TIME(
+            MetricScope.MEMBER,
+            "lag_seconds",
+            "lagMs",
+            "Time since the member had last acknowledged all of the leader's log and answered a full-size datagram"),
     /** Time since the last response. */
     MEMBER_SILENCE(
             MetricScope.MEMBER, "silence_seconds", "silentMs", "Time since the member last responded to this node"),

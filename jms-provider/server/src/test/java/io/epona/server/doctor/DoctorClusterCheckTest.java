@@ -1,5 +1,8 @@
 package io.epona.server.doctor;
 
+import io.epona.cluster.net.UdpReachabilityProbe;
+import java.net.DatagramPacket;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +23,50 @@ import org.junit.jupiter.api.io.TempDir;
 class DoctorClusterCheckTest {
     @TempDir
     private Path root;
+
+    /** Checks a node on one of whose ports only the probes up to a length get an echo. */
+    private List<String> findingsIfEchoedUpTo(int maxLength) throws Exception {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        DoctorReport examination = new DoctorReport();
+        try (ServerSocket node = new ServerSocket(Ports.next(), 1, host);
+                DatagramSocket path = new DatagramSocket(node.getLocalPort(), host)) {
+            new Thread(() -> echo(path, maxLength)).start();
+            ServerConfiguration configuration = ServerConfiguration.defaults()
+                    .override(ConfigKey.CLUSTER_NODE, 0)
+                    .override(ConfigKey.CLUSTER_MTU, 1408)
+                    .override(ConfigKey.CLUSTER_MEMBERS, "127.0.0.1:" + Ports.next() + ",127.0.0.1:" + node.getLocalPort());
+            new DoctorClusterCheck(root, examination).run(configuration, Instant.EPOCH);
+        }
+        return examination.findings().stream().map(HealthFinding::line).toList();
+    }
+
+    private static void echo(DatagramSocket socket, int maxLength) {
+        try {
+            while (true) {
+                DatagramPacket probe = new DatagramPacket(new byte[2048], 2048);
+                socket.receive(probe);
+                if (probe.getLength() <= maxLength) {
+                    socket.send(probe);
+                }
+            }
+        } catch (IOException e) {
+            assertTrue(socket.isClosed(), e::toString);
+        }
+    }
+
+    @Test
+    void shouldFindAPathThatDropsFullSizeDatagrams() throws Exception {
+        List<String> lines = findingsIfEchoedUpTo(1407);
+
+        assertEquals(1, lines.size(), lines::toString);
+        assertTrue(lines.get(0).matches(".*node 1 receives small datagrams, but no full-size.*length=1408.*"), lines::toString);
+        assertEquals(List.of(), findingsIfEchoedUpTo(1408));
+    }
+
+    @Test
+    void shouldNotBlameTheNetworkForAReleaseThatIgnoresPaddedProbes() throws Exception {
+        assertEquals(List.of(), findingsIfEchoedUpTo(UdpReachabilityProbe.MIN_LENGTH));
+    }
 
     /** Node 1 swallows datagrams on one port, as a firewall does, and node 2 is down. */
     @Test

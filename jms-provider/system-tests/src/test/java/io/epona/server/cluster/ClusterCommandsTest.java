@@ -64,6 +64,17 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldKeepTheLeaderWhileItsFollowersCannotReachEachOther() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportBlocked(2, 1);
+
+            assertRun(cluster(nodes.uri(), "can-stop 0"), 4, "remaining=1", "! node 1 cannot exchange full-size datagrams with node 2");
+            assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
+            assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
+        }
+    }
+
+    @Test
     void shouldStepDownUnlessTheOthersLackAQuorum() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             assertRun(cluster(nodes.uri(), "step-down"), 0, "node 0 stepped down, node 1 leads in term 2");

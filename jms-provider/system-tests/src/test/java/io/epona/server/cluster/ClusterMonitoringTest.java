@@ -125,6 +125,32 @@ class ClusterMonitoringTest {
     }
 
     @Test
+    void shouldNotCountALaggingFollowerOrALeaderThatNoQuorumReplicates() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportLag(2, 4_000);
+
+            assertResponse(nodes.get(2, "/health/member"), 503, "role=lagging leader=0 lagMs=4000");
+            assertResponse(nodes.get(2, "/metrics"), 200, "epona_cluster_role{role=\"lagging\"} 1");
+            assertResponse(
+                    nodes.get(0, "/metrics"),
+                    200,
+                    "epona_cluster_member_healthy{member=\"2\"} 0",
+                    "epona_cluster_member_lag_seconds{member=\"2\"} 4");
+            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            assertEquals(4, status.exitCode());
+            assertTrue(status.toString().contains("! node 2 does not keep up"), status::toString);
+            assertResponse(nodes.get(0, "/health/ready"), 200);
+
+            nodes.cluster().reportLag(1, 4_000);
+            nodes.cluster().reportLag(0, 4_000);
+
+            assertResponse(nodes.get(0, "/health/ready"), 503, "no quorum replicates");
+            assertResponse(nodes.get(0, "/health/member"), 503, "role=leader leader=0 lagMs=4000");
+            assertResponse(nodes.get(0, "/health/live"), 200);
+        }
+    }
+
+    @Test
     void shouldAuthorizeOnAFollowerAsOnTheLeader() throws Exception {
         Path users = directory.resolve("users");
         HttpBrokerFixture.addUser(users, "alice");

@@ -38,6 +38,8 @@ public final class InMemoryConsensus {
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Map<Integer, EpochClock> clocks = new ConcurrentHashMap<>();
     private final Map<Integer, String> alarms = new HashMap<>();
+    private final Map<Integer, Long> lagsMs = new HashMap<>();
+    private final Map<Integer, Map<Integer, Long>> echoAgesMs = new HashMap<>();
     private volatile int commonEffectsVersion = EffectsSchemaVersions.SUPPORTED;
     private long term;
     private int leader = NOBODY;
@@ -128,6 +130,16 @@ public final class InMemoryConsensus {
         alarms.put(node, directory);
     }
 
+    /** The views show this lag for a node from now on. */
+    synchronized void reportLag(int node, long lagMs) {
+        lagsMs.put(node, lagMs);
+    }
+
+    /** The views show from now on that a node's datagrams get no answer from another. */
+    synchronized void reportBlocked(int node, int peer) {
+        echoAgesMs.put(node, Map.of(peer, SILENCE_MS));
+    }
+
     private synchronized ClusterView view(int viewer) {
         List<ClusterView.Member> members = new ArrayList<>();
         for (int node = 0; node < InMemoryNodes.COUNT; node++) {
@@ -143,7 +155,9 @@ public final class InMemoryConsensus {
                     isHeard ? EffectsSchemaVersions.SUPPORTED : 0,
                     isHeard ? commonEffectsVersion : 0,
                     false,
-                    alarms.getOrDefault(node, "")));
+                    alarms.getOrDefault(node, ""),
+ lagsMs.getOrDefault(node, 0L),
+ echoAgesMs.getOrDefault(node, Map.of())));
         }
         return new ClusterView(viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0));
     }
@@ -154,7 +168,8 @@ public final class InMemoryConsensus {
         } else if (node == deaf || leader == NOBODY) {
             return Role.ELECTING;
         }
-        return node == leader ? Role.LEADER : Role.FOLLOWER;
+        boolean isLagging = lagsMs.getOrDefault(node, 0L) > ClusterView.MAX_LAG_MS;
+        return node == leader ? Role.LEADER : isLagging ? Role.LAGGING : Role.FOLLOWER;
     }
 
     private boolean isConnected(int node) {

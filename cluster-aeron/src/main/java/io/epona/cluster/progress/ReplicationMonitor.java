@@ -1,0 +1,96 @@
+package io.epona.cluster.progress;
+
+import io.aeron.Aeron;
+import io.aeron.Subscription;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.codecs.AppendPositionDecoder;
+import io.aeron.cluster.codecs.MessageHeaderDecoder;
+import io.aeron.logbuffer.FragmentHandler;
+import io.aeron.logbuffer.Header;
+import io.epona.cluster.net.AeronUdpSocketSelector;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+
+/**
+ * Collects the {@link PeerProgress} of the other members. Aeron does not expose the acknowledgements by which it commits, so this
+ * subscribes to the consensus stream beside the consensus module. Heartbeats and acknowledgements are small, and followers send
+ * each other nothing between elections, so it also probes every member with full-size datagrams. Confined to the Raft thread.
+ */
+public final class ReplicationMonitor {
+    private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final int node;
+    private final List<String> endpoints;
+    private final AeronUdpSocketSelector sockets;
+    private final int datagramLength;
+    private final IntPredicate answersProbes;
+    private final Subscription consensus;
+    private final List<FollowerProgress> followers;
+    private final FragmentHandler handler = this::onFragment;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final AppendPositionDecoder ack = new AppendPositionDecoder();
+    private final long unconfirmedNs = PeerProgress.unconfirmed(System.nanoTime());
+    private long probeDueNs = System.nanoTime();
+
+    /**
+     * Subscribes; the subscription ends with the client.
+     *
+     * @param endpoints the consensus endpoint of each member
+     * @param answersProbes by member; an earlier release would count a full-size probe as a foreign datagram
+     */
+    public ReplicationMonitor(
+            Aeron client,
+            ConsensusModule.Context module,
+            List<String> endpoints,
+            AeronUdpSocketSelector sockets,
+            int datagramLength,
+            IntPredicate answersProbes) {
+        node = module.clusterMemberId();
+        this.endpoints = endpoints;
+        this.sockets = sockets;
+        this.datagramLength = datagramLength;
+        this.answersProbes = answersProbes;
+        followers =
+                Stream.generate(FollowerProgress::new).limit(endpoints.size()).toList();
+        consensus = client.addSubscription(
+                module.consensusChannel() + "|endpoint=" + endpoints.get(node), module.consensusStreamId());
+    }
+
+    /** Must be called in each duty cycle, or flow control would stall the consensus stream. */
+    public void poll() {
+        consensus.poll(handler, Integer.MAX_VALUE);
+    }
+
+    private void onFragment(DirectBuffer buffer, int offset, int length, Header frame) {
+        header.wrap(buffer, offset);
+        if (header.schemaId() == AppendPositionDecoder.SCHEMA_ID
+                && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
+            int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();
+            if (follower >= 0 && follower < followers.size()) {
+                followers.get(follower).onAck(ack.leadershipTermId(), ack.logPosition(), System.nanoTime());
+            }
+        }
+    }
+
+    /** Sends the probes that are due, and returns the evidence so far. */
+    public List<PeerProgress> update(long term, long logEnd) {
+        long nowNs = System.nanoTime();
+        if (nowNs - probeDueNs >= 0) {
+            probeDueNs = nowNs + PROBE_INTERVAL_NS;
+            peers().filter(answersProbes).forEach(peer -> sockets.probe(endpoints.get(peer), datagramLength));
+        }
+        return peers().mapToObj(peer -> new PeerProgress(
+                        peer,
+                        followers.get(peer).update(term, logEnd, nowNs),
+                        sockets.echoNs(endpoints.get(peer)).orElse(unconfirmedNs)))
+                .toList();
+    }
+
+    private IntStream peers() {
+        return IntStream.range(0, endpoints.size()).filter(member -> member != node);
+    }
+}

@@ -1,0 +1,84 @@
+package io.epona.cluster.progress;
+
+import java.util.stream.Collectors;
+import io.epona.broker.replica.ClusterView;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+
+/**
+ * What a node concludes from its {@link PeerProgress}, and reports to the others.
+ *
+ * @param lagsMs the {@link ClusterView.Member#lagMs} of each member; empty unless the node leads
+ * @param echoAgesMs see {@link ClusterView.Member#echoAgesMs}
+ */
+public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> echoAgesMs) {
+    /** Of a node on which Aeron does not run, or of an earlier release. */
+    public static final ReplicationStatus NONE = new ReplicationStatus(Map.of(), Map.of());
+
+    /** @param answersProbes by member; the links to the others are assumed to work */
+    public static ReplicationStatus ofFollower(List<PeerProgress> peers, IntPredicate answersProbes, long nowNs) {
+        return new ReplicationStatus(
+                Map.of(),
+                peers.stream()
+                        .filter(peer -> answersProbes.test(peer.node()))
+                        .collect(Collectors.toMap(PeerProgress::node, peer -> ageMs(peer.echoNs(), nowNs))));
+    }
+
+    /** The leader's own lag is that of the slowest follower that a quorum needs, but no older than its term. */
+    public static ReplicationStatus ofLeader(
+            int node, long electedNs, List<PeerProgress> peers, IntPredicate answersProbes, long nowNs) {
+        Map<Integer, Long> echoAgesMs = ofFollower(peers, answersProbes, nowNs).echoAgesMs();
+        Map<Integer, Long> lagsMs = new HashMap<>();
+        for (PeerProgress peer : peers) {
+            lagsMs.put(peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgesMs.getOrDefault(peer.node(), 0L)));
+        }
+        long quorumLagMs = lagsMs.values().stream().sorted().toList().get(peers.size() / 2 - 1);
+        lagsMs.put(node, Math.min(quorumLagMs, ageMs(electedNs, nowNs)));
+        return new ReplicationStatus(lagsMs, echoAgesMs);
+    }
+
+    private static long ageMs(long thenNs, long nowNs) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNs - thenNs);
+    }
+
+    /** 0 if it is not known. */
+    public long lagMs(int node) {
+        return lagsMs.getOrDefault(node, 0L);
+    }
+
+    public boolean isLagging(int node) {
+        return lagMs(node) > ClusterView.MAX_LAG_MS;
+    }
+
+    public void write(DataOutput out) throws IOException {
+        write(lagsMs, out);
+        write(echoAgesMs, out);
+    }
+
+    private static void write(Map<Integer, Long> byMember, DataOutput out) throws IOException {
+        out.writeByte(byMember.size());
+        for (Map.Entry<Integer, Long> entry : byMember.entrySet()) {
+            out.writeByte(entry.getKey());
+            out.writeLong(entry.getValue());
+        }
+    }
+
+    public static ReplicationStatus read(DataInput in) throws IOException {
+        return new ReplicationStatus(readByMember(in), readByMember(in));
+    }
+
+    private static Map<Integer, Long> readByMember(DataInput in) throws IOException {
+        Map<Integer, Long> byMember = new HashMap<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            byMember.put(in.readUnsignedByte(), in.readLong());
+        }
+        return byMember;
+    }
+}
