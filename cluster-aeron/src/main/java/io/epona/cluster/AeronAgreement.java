@@ -1,7 +1,5 @@
 package io.epona.cluster;
 
-import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.progress.ReplicationStatus;
 import io.aeron.cluster.service.Cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
@@ -13,11 +11,12 @@ import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.cluster.NodeStateForJoin.Phase;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

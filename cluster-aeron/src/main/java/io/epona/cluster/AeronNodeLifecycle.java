@@ -1,7 +1,5 @@
 package io.epona.cluster;
 
-import io.epona.cluster.log.RaftLogStartupRepair;
-import io.epona.cluster.progress.ReplicationMonitor;
 import io.aeron.Aeron;
 import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.ConsensusModule;
@@ -12,10 +10,11 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.AeronUdpSocketSelector;
+import io.epona.cluster.progress.ReplicationMonitor;
 import java.io.IOException;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +63,8 @@ final class AeronNodeLifecycle implements AutoCloseable {
     private volatile boolean isStopping;
 
     /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
-    AeronNodeLifecycle(ClusterNodeContext context, RaftLogStartupRepair.Recovered log, Runnable onChange) throws IOException {
+    AeronNodeLifecycle(ClusterNodeContext context, RaftLogStartupRepair.Recovered log, Runnable onChange)
+            throws IOException {
         this.context = context;
         this.onChange = onChange;
         events = new RaftCommittedEventQueue(onChange);
@@ -115,7 +115,9 @@ final class AeronNodeLifecycle implements AutoCloseable {
         agents.launch(network, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
         client = agents.connect();
         archive = new RaftLogArchive(context.settings(), agents, client, status.log());
-        List<String> endpoints = context.settings().members().stream().map(ClusterMember::consensus).toList();
+        List<String> endpoints = context.settings().members().stream()
+                .map(ClusterMember::consensus)
+                .toList();
         replication = new ReplicationMonitor(
                 client, agents.module(), endpoints, sockets, datagramLength, context.peers()::answersProbes);
         IntSupplier consensus = agents.consensusCycle();
@@ -178,7 +180,9 @@ final class AeronNodeLifecycle implements AutoCloseable {
                 term,
                 module.commitPositionCounter().get(),
                 log,
-                archive.termBases(), electedNs, replication.update(term, log.end()));
+                archive.termBases(),
+                electedNs,
+                replication.update(term, log.end()));
         statusDueNs = System.nanoTime() + STATUS_INTERVAL_NS;
     }
 

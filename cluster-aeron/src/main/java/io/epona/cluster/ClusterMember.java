@@ -1,7 +1,7 @@
 package io.epona.cluster;
 
-import java.net.InetSocketAddress;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.stream.IntStream;
 
 /**
@@ -32,8 +32,8 @@ public record ClusterMember(String host, int port) {
 
     /** How Aeron names the node. The first endpoint is unused, but nodes of all releases compare this text. */
     String describe(int number) {
-        return number + ",localhost:" + port + "," + consensus() + "," + endpoint(LOG) + ","
-                + endpoint(CATCH_UP) + "," + archive();
+        return number + ",localhost:" + port + "," + consensus() + "," + endpoint(LOG) + "," + endpoint(CATCH_UP) + ","
+                + archive();
     }
 
     /** Whether a {@code HOST:PORT} is one of this member's. */

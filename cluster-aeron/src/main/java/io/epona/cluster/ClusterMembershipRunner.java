@@ -1,12 +1,12 @@
 package io.epona.cluster;
 
-import io.epona.cluster.log.RaftLogExtent;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
 import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.log.RaftSnapshotPolicy;
 import java.io.IOException;

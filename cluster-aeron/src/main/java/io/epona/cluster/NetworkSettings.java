@@ -1,9 +1,9 @@
 package io.epona.cluster;
 
 import io.epona.cluster.net.ClusterDatagramCipher;
-import java.util.List;
 import io.epona.cluster.net.ClusterUdpSourcePorts;
 import io.epona.protocol.tls.TlsFiles;
+import java.util.List;
 
 /**
  * How the nodes of a cluster talk to each other.

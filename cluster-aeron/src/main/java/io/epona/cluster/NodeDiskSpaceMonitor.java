@@ -59,7 +59,8 @@ final class NodeDiskSpaceMonitor {
         boolean isEnough = all.stream().filter(each -> !each.health().isFull()).count()
                 >= context.settings().quorum();
         long successors = reports.stream()
-                .filter(each -> !each.health().isFull() && view.members().get(each.node()).role() != Role.LAGGING)
+                .filter(each -> !each.health().isFull()
+                        && view.members().get(each.node()).role() != Role.LAGGING)
                 .count();
         if (isFull && !isSuspended && successors >= view.quorum()) {
             isSuspended = true;

@@ -1,7 +1,7 @@
 package io.epona.cluster;
 
-import io.epona.cluster.log.RaftLogExtent;
 import io.epona.broker.replica.ClusterView;
+import io.epona.cluster.log.RaftLogExtent;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
-import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -102,7 +102,7 @@ record NodeStatusReport(
                 in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
                 in.readUTF(),
                 new Details(in.readLong(), in.readLong()),
- hasReplication ? ReplicationStatus.read(in) : ReplicationStatus.NONE);
+                hasReplication ? ReplicationStatus.read(in) : ReplicationStatus.NONE);
     }
 
     /** A role of a later release counts as one that does not participate. */

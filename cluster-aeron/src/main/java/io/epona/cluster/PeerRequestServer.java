@@ -178,7 +178,8 @@ final class PeerRequestServer implements AutoCloseable {
         } while (request == ASK_REPORT || request == ASK_REPLICATION);
     }
 
-    private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated, boolean hasReplication) throws IOException {
+    private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated, boolean hasReplication)
+            throws IOException {
         node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
         if (isAuthenticated) {
             ClusterDatagramCipher protection = network.protection().orElseThrow();

@@ -1,7 +1,5 @@
 package io.epona.cluster;
 
-import java.util.Map;
-import java.util.stream.IntStream;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.net.ClusterDatagramCipher;
@@ -12,12 +10,14 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +48,7 @@ final class PeerStatusPoller implements AutoCloseable {
 
         /** True until it is known otherwise, so that a member that never responds does not count as connected. */
         private volatile boolean answersProbes = true;
+
         private volatile Contact contact = new Contact(null, false, false, System.nanoTime());
 
         Peer(ClusterMember member) {
@@ -182,7 +183,8 @@ final class PeerStatusPoller implements AutoCloseable {
     List<ClusterView.Member> members(NodeStatusReport own) {
         boolean isSealing =
                 network.protection().map(ClusterDatagramCipher::isSealing).orElse(false);
-        List<Contact> contacts = new ArrayList<>(peers.stream().map(peer -> peer.contact).toList());
+        List<Contact> contacts =
+                new ArrayList<>(peers.stream().map(peer -> peer.contact).toList());
         contacts.add(settings.node(), new Contact(own, true, network.isTlsRequired(), System.nanoTime()));
         Optional<Contact> leader = contacts.stream()
                 .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
@@ -198,7 +200,8 @@ final class PeerStatusPoller implements AutoCloseable {
         boolean isSelf = node == settings.node();
         long silentMs = isSelf ? 0 : contact.silentMs();
         boolean isEncrypted = isSealing && contact.isEncrypted();
-        long lagMs = leader.map(known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs()))
+        long lagMs = leader.map(
+                        known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs()))
                 .orElse(0L);
         NodeStatusReport report = contact.report();
         if (report == null) {
@@ -207,7 +210,9 @@ final class PeerStatusPoller implements AutoCloseable {
         }
         Role role = contact.isCurrent() ? report.role() : Role.UNREACHABLE;
         long term = report.state().term();
-        if (role == Role.FOLLOWER && isSelf && leader.filter(known -> known.report().state().term() == term).isEmpty()) {
+        if (role == Role.FOLLOWER
+                && isSelf
+                && leader.filter(known -> known.report().state().term() == term).isEmpty()) {
             role = Role.ELECTING;
         } else if (role == Role.FOLLOWER && lagMs > ClusterView.MAX_LAG_MS) {
             role = Role.LAGGING;

@@ -1,13 +1,13 @@
 package io.epona.cluster;
 
-import io.epona.cluster.progress.ReplicationStatus;
-import io.epona.cluster.progress.PeerProgress;
-import java.util.function.IntPredicate;
-import java.util.TreeMap;
-import java.util.List;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.progress.PeerProgress;
+import io.epona.cluster.progress.ReplicationStatus;
+import java.util.List;
 import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * The state of a node's consensus module at one moment.
@@ -17,7 +17,14 @@ import java.util.NavigableMap;
  * @param termBases for each term in its log, where that begins
  * @param electedNs when its last election ended
  */
-record RaftStatus(Role role, long term, long commitPosition, RaftLogExtent log, NavigableMap<Long, Long> termBases, long electedNs, List<PeerProgress> peers) {
+record RaftStatus(
+        Role role,
+        long term,
+        long commitPosition,
+        RaftLogExtent log,
+        NavigableMap<Long, Long> termBases,
+        long electedNs,
+        List<PeerProgress> peers) {
     /** Before its first election. */
     static RaftStatus starting(RaftLogExtent log) {
         return new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>(), 0, List.of());

@@ -128,7 +128,8 @@ final class Resync {
         NodeStateForJoin leader = found.get().state();
         // An earlier release reports no term as a follower, and gives no files as the leader.
         Optional<NodeStatusReport> source = choose(others.stream()
-                .filter(other -> other == found.get() || !found.get().replication().isLagging(other.node()))
+                .filter(other ->
+                        other == found.get() || !found.get().replication().isLagging(other.node()))
                 .filter(other -> other.log() == null
                         ? other.role() == Role.FOLLOWER
                         : other.role().isHealthy() && other.state().term() == leader.term()));

@@ -88,7 +88,8 @@ class RunbookTest {
         NodeDataDirectories.delete(cluster.data((leader + 2) % 3));
 
         cluster.start(survivor);
-        cluster.await(() -> cluster.view(survivor).self().role() == ClusterView.Role.ELECTING, "it waits for the others");
+        cluster.await(
+                () -> cluster.view(survivor).self().role() == ClusterView.Role.ELECTING, "it waits for the others");
         ClusterView.Member shown = cluster.view(survivor).self();
         cluster.stop(survivor);
         assertTrue(shown.logPosition() > 3 * LocalCluster.MIB && shown.term() >= 0, shown::toString);

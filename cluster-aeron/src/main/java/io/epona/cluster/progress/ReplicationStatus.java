@@ -1,16 +1,15 @@
 package io.epona.cluster.progress;
 
-import java.util.stream.Collectors;
 import io.epona.broker.replica.ClusterView;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /**
  * What a node concludes from its {@link PeerProgress}, and reports to the others.
@@ -37,7 +36,8 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
         Map<Integer, Long> echoAgesMs = ofFollower(peers, answersProbes, nowNs).echoAgesMs();
         Map<Integer, Long> lagsMs = new HashMap<>();
         for (PeerProgress peer : peers) {
-            lagsMs.put(peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgesMs.getOrDefault(peer.node(), 0L)));
+            lagsMs.put(
+                    peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgesMs.getOrDefault(peer.node(), 0L)));
         }
         long quorumLagMs = lagsMs.values().stream().sorted().toList().get(peers.size() / 2 - 1);
         lagsMs.put(node, Math.min(quorumLagMs, ageMs(electedNs, nowNs)));

@@ -36,6 +36,7 @@ class ReplicationStatusTest {
 
     @Test
     void shouldNotBlameALeaderForTheTimeBeforeItsElection() {
-        assertEquals(5, ReplicationStatus.ofLeader(0, ago(5), PEERS, peer -> true, 0).lagMs(0));
+        assertEquals(
+                5, ReplicationStatus.ofLeader(0, ago(5), PEERS, peer -> true, 0).lagMs(0));
     }
 }

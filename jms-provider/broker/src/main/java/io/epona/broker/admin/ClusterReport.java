@@ -1,12 +1,12 @@
 package io.epona.broker.admin;
 
-import java.util.stream.Collectors;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.report.Report;
 import io.epona.broker.report.ReportPageBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Has a row for each member of the cluster, and none for a single broker. The columns from {@code reportedBy} on describe the
@@ -74,7 +74,9 @@ final class ClusterReport implements Report {
                 member.isEncrypted(),
                 member.alarm(),
                 member.lagMs(),
-                member.echoAgesMs().entrySet().stream().map(age -> age.getKey() + "=" + age.getValue()).collect(Collectors.joining(",")),
+                member.echoAgesMs().entrySet().stream()
+                        .map(age -> age.getKey() + "=" + age.getValue())
+                        .collect(Collectors.joining(",")),
                 (long) view.node(),
                 view.clusterId(),
                 counters.elections(),

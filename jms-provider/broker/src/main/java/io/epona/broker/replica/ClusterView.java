@@ -1,9 +1,9 @@
 package io.epona.broker.replica;
 
-import java.util.Map;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -82,7 +82,8 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
 
         /** Whether full-size datagrams pass between the two, in both directions. */
         public boolean isConnectedTo(Member other) {
-            return Math.max(echoAgesMs.getOrDefault(other.node, 0L), other.echoAgesMs.getOrDefault(node, 0L)) <= MAX_LAG_MS;
+            return Math.max(echoAgesMs.getOrDefault(other.node, 0L), other.echoAgesMs.getOrDefault(node, 0L))
+                    <= MAX_LAG_MS;
         }
 
         private boolean hasHeardWithin(Member other, long durationMs) {
@@ -150,7 +151,10 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
         }
         return members.stream()
                 .filter(next -> others.contains(next) || next.role() == Role.LAGGING)
-                .mapToInt(next -> 1 + (int) others.stream().filter(other -> other != next && next.isConnectedTo(other)).count())
+                .mapToInt(next -> 1
+                        + (int) others.stream()
+                                .filter(other -> other != next && next.isConnectedTo(other))
+                                .count())
                 .reduce(others.size(), Math::min);
     }
 
@@ -160,7 +164,11 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
                 .filter(member -> member.node() != number && member.role() == Role.FOLLOWER)
                 .toList();
         boolean needsLinks = members.get(number).role() == Role.LEADER;
-        return followers.stream().allMatch(one -> one.lagMs() <= durationMs
-                && followers.stream().allMatch(other -> !needsLinks || !one.isConnectedTo(other) || one.hasHeardWithin(other, durationMs)));
+        return followers.stream()
+                .allMatch(one -> one.lagMs() <= durationMs
+                        && followers.stream()
+                                .allMatch(other -> !needsLinks
+                                        || !one.isConnectedTo(other)
+                                        || one.hasHeardWithin(other, durationMs)));
     }
 }

@@ -22,7 +22,8 @@ class ClusterViewTest {
 
     /** Node 0 leads, and all others but node 1 are followers without a problem. */
     private static ClusterView view(int size, Role roleOfOne, Map<Integer, Long> echoAgesOfOneMs) {
-        List<Member> members = new ArrayList<>(List.of(member(0, Role.LEADER, Map.of()), member(1, roleOfOne, echoAgesOfOneMs)));
+        List<Member> members =
+                new ArrayList<>(List.of(member(0, Role.LEADER, Map.of()), member(1, roleOfOne, echoAgesOfOneMs)));
         while (members.size() < size) {
             members.add(member(members.size(), Role.FOLLOWER, Map.of()));
         }

@@ -1,9 +1,7 @@
 package io.epona.server.cluster;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
-import io.epona.jms.admin.EponaAdmin;
 import io.epona.broker.replica.ClusterView;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterHealthFindings;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
@@ -17,6 +15,8 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

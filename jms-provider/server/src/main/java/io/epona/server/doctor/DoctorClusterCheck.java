@@ -101,8 +101,8 @@ final class DoctorClusterCheck {
             if (!narrow.isEmpty()) {
                 report.addFinding(
                         CLUSTER,
-                        who + "receives small datagrams, but no full-size ones: host=" + member.host() + " ports=" + narrow
-                                + " length=" + datagramLength,
+                        who + "receives small datagrams, but no full-size ones: host=" + member.host() + " ports="
+                                + narrow + " length=" + datagramLength,
                         "raise the network's MTU or let IP fragments pass, or start a new cluster with a lower cluster.mtu");
             }
             if (!blocked.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.epona.server.monitor;
 
-import java.util.stream.Collectors;
 import static io.epona.server.monitor.BrokerStatusSnapshot.is;
 import static io.epona.server.monitor.BrokerStatusSnapshot.number;
 
@@ -13,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads the leader's view of its cluster from the report {@code cluster}. */
 public final class ClusterReportReader {

@@ -1,15 +1,15 @@
 package io.epona.server.doctor;
 
-import io.epona.cluster.net.UdpReachabilityProbe;
-import java.net.DatagramPacket;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.monitor.HealthFinding;
 import io.epona.testing.Ports;
+import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -34,7 +34,9 @@ class DoctorClusterCheckTest {
             ServerConfiguration configuration = ServerConfiguration.defaults()
                     .override(ConfigKey.CLUSTER_NODE, 0)
                     .override(ConfigKey.CLUSTER_MTU, 1408)
-                    .override(ConfigKey.CLUSTER_MEMBERS, "127.0.0.1:" + Ports.next() + ",127.0.0.1:" + node.getLocalPort());
+                    .override(
+                            ConfigKey.CLUSTER_MEMBERS,
+                            "127.0.0.1:" + Ports.next() + ",127.0.0.1:" + node.getLocalPort());
             new DoctorClusterCheck(root, examination).run(configuration, Instant.EPOCH);
         }
         return examination.findings().stream().map(HealthFinding::line).toList();
@@ -59,7 +61,9 @@ class DoctorClusterCheckTest {
         List<String> lines = findingsIfEchoedUpTo(1407);
 
         assertEquals(1, lines.size(), lines::toString);
-        assertTrue(lines.get(0).matches(".*node 1 receives small datagrams, but no full-size.*length=1408.*"), lines::toString);
+        assertTrue(
+                lines.get(0).matches(".*node 1 receives small datagrams, but no full-size.*length=1408.*"),
+                lines::toString);
         assertEquals(List.of(), findingsIfEchoedUpTo(1408));
     }
 

@@ -68,7 +68,11 @@ class ClusterCommandsTest {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportBlocked(2, 1);
 
-            assertRun(cluster(nodes.uri(), "can-stop 0"), 4, "remaining=1", "! node 1 cannot exchange full-size datagrams with node 2");
+            assertRun(
+                    cluster(nodes.uri(), "can-stop 0"),
+                    4,
+                    "remaining=1",
+                    "! node 1 cannot exchange full-size datagrams with node 2");
             assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
             assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
         }

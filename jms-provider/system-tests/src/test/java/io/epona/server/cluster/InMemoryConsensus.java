@@ -156,8 +156,8 @@ public final class InMemoryConsensus {
                     isHeard ? commonEffectsVersion : 0,
                     false,
                     alarms.getOrDefault(node, ""),
- lagsMs.getOrDefault(node, 0L),
- echoAgesMs.getOrDefault(node, Map.of())));
+                    lagsMs.getOrDefault(node, 0L),
+                    echoAgesMs.getOrDefault(node, Map.of())));
         }
         return new ClusterView(viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0));
     }

@@ -17,7 +17,7 @@ final class FaultPlan {
     private static final List<String> SHORT = List.of(
             "released-client",
             "kill-all",
-            "terminate",
+            "stuck-idle",
             "pause-leader",
             "partition",
             "one-way",

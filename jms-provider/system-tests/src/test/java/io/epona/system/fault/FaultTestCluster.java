@@ -6,6 +6,7 @@ import io.epona.system.model.ModelBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 /** A running cluster with its clients, as faults see it. Used by one thread at a time. */
 final class FaultTestCluster {
@@ -44,7 +45,11 @@ final class FaultTestCluster {
 
     /** Waits until new messages are confirmed and consumed, which takes a leader with a quorum. */
     void awaitProgress() {
-        cluster.await("clients make progress", load.progress());
+        awaitProgress("clients make progress");
+    }
+
+    void awaitProgress(String what) {
+        cluster.await(what, load.progress());
     }
 
     <T> T pick(List<T> choices) {
@@ -67,6 +72,11 @@ final class FaultTestCluster {
 
     /** Keeps a fault active for longer than any node takes to detect it. */
     void outlastTimeout() {
-        cluster.hold(heartbeatTimeoutMs + random.nextInt(heartbeatTimeoutMs / 2, heartbeatTimeoutMs));
+        outlastTimeoutSince(System.nanoTime());
+    }
+
+    void outlastTimeoutSince(long startNs) {
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        cluster.hold(heartbeatTimeoutMs + random.nextInt(heartbeatTimeoutMs / 2, heartbeatTimeoutMs) - elapsedMs);
     }
 }

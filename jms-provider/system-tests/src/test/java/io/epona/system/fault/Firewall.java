@@ -9,6 +9,7 @@ import java.util.List;
  */
 final class Firewall {
     private static final int FIRST_GROUP = 61_000;
+    private static final int PATH_MTU = 1_300;
 
     private final List<ClusterNodeProcess> nodes;
 
@@ -54,6 +55,18 @@ final class Firewall {
                 drop(other, node, 100);
             }
         }
+    }
+
+    /** As on an overlay network with too small an MTU. */
+    void dropLargeDatagrams(ClusterNodeProcess to) throws IOException, InterruptedException {
+        add("ip daddr " + to.member.host() + " udp length > " + PATH_MTU + " drop");
+        to.note("drop large datagrams");
+    }
+
+    /** Drops what one node sends to another's port for elections, heartbeats and acknowledgements. */
+    void dropConsensus(ClusterNodeProcess from, ClusterNodeProcess to) throws IOException, InterruptedException {
+        add("meta mark " + mark(from) + " udp dport " + (to.member.port() + 1) + " drop");
+        from.note("drop consensus datagrams to " + to);
     }
 
     void cutClients(ClusterNodeProcess node) throws IOException, InterruptedException {

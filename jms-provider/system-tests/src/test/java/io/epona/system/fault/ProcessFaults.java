@@ -1,5 +1,7 @@
 package io.epona.system.fault;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.epona.demo.LedgerLoad;
 import io.epona.demo.ReleasedClient;
 import io.epona.system.fault.Fault.Needs;
@@ -46,6 +48,7 @@ final class ProcessFaults {
     private static void killAll(FaultTestCluster rig) throws Exception {
         List<ClusterNodeProcess> nodes = new ArrayList<>(rig.cluster.nodes);
         Collections.shuffle(nodes, rig.random);
+        long committed = NodeStatus.of(nodes.get(0)).logPosition();
         ClusterNodeProcess.kill(nodes);
         nodes.get(0).start();
         nodes.get(1).start();
@@ -53,6 +56,18 @@ final class ProcessFaults {
             rig.awaitProgress();
         }
         nodes.get(2).start();
+        expectLogPosition(rig, nodes.get(0), committed);
+    }
+
+    /** A node shows how much it has as soon as it has read its log, since the quorum might never return. */
+    private static void expectLogPosition(FaultTestCluster rig, ClusterNodeProcess node, long committed) {
+        rig.cluster.await(node + " has read its log", () -> {
+            NodeStatus status = NodeStatus.of(node);
+            assertTrue(
+                    status.term() < 0 || status.logPosition() >= committed,
+                    () -> node + " had " + committed + ": " + status);
+            return status.term() >= 0;
+        });
     }
 
     private static void killLeaderOfReleasedClient(FaultTestCluster rig) throws Exception {
@@ -69,6 +84,7 @@ final class ProcessFaults {
 
     private static void terminate(FaultTestCluster rig) throws Exception {
         ClusterNodeProcess node = rig.random.nextInt(4) == 0 ? rig.follower() : rig.leader();
+        rig.cluster.await("can-stop allows a stop in a healthy cluster", () -> CanStopInvariant.allows(rig, node));
         node.terminate();
         rig.awaitProgress();
         node.start();
