@@ -30,6 +30,10 @@ tls:
 # and cluster.members, cluster.node and cluster.mtu.
 config: ""
 
+# true runs the pods with their volumes but without a broker, for epona restore and the journal tools. To switch it,
+# uninstall the release and install it again.
+maintenance: false
+
 # error, warn, info, debug or trace.
 logLevel: info
 

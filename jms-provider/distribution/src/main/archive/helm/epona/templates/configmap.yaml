@@ -6,4 +6,9 @@ metadata:
 data:
   # For applications, through configMapKeyRef.
   uri: {{ include "epona.uri" . | quote }}
-  epona.properties: {{ .Values.config | toJson }}
+  {{- with lookup "v1" "ConfigMap" .Release.Namespace (include "epona.name" .) }}
+  {{- if hasKey .data "epona.properties" }}
+  # Pods of an older chart mount this, so it keeps its value until the release is uninstalled.
+  epona.properties: {{ get .data "epona.properties" | toJson }}
+  {{- end }}
+  {{- end }}

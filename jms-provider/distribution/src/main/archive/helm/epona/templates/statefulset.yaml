@@ -23,8 +23,9 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # Settings are read at startup. Users, permissions and certificates are reloaded without a restart.
-        checksum/config: {{ .Values.config | sha256sum | quote }}
+        # The configuration file is part of the revision: a pod that a rolling update has not reached restarts with its
+        # old settings. A ConfigMap would change for all pods at once, and Helm would delete one that is named by its hash.
+        epona.io/config: {{ .Values.config | toJson }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -32,8 +33,8 @@ spec:
       automountServiceAccountToken: false
       # The variables of this release's Services would start with EPONA_, like the settings.
       enableServiceLinks: false
-      # A graceful shutdown waits for the final fsync.
-      terminationGracePeriodSeconds: 120
+      # A graceful shutdown waits for the final fsync. In maintenance, sleep ignores SIGTERM.
+      terminationGracePeriodSeconds: {{ if .Values.maintenance }}1{{ else }}120{{ end }}
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.image.pullSecrets }}
@@ -64,12 +65,16 @@ spec:
         - name: epona
           image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- if .Values.maintenance }}
+          command: [sleep, infinity]
+          {{- else }}
           args:
             - run
             - --config=/etc/epona/config/epona.properties
             {{- if $isCluster }}
             - --cluster-node=$(POD_INDEX)
             {{- end }}
+          {{- end }}
           env:
             {{- if $isCluster }}
             - name: POD_INDEX
@@ -91,6 +96,7 @@ spec:
               containerPort: 7667
             - name: probes
               containerPort: 7669
+          {{- if not .Values.maintenance }}
           # The probe port opens before the journal is recovered, so a long recovery or resync restarts nothing.
           startupProbe:
             httpGet:
@@ -114,6 +120,7 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 2
+          {{- end }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
@@ -146,8 +153,11 @@ spec:
         - name: tmp
           emptyDir: {}
         - name: config
-          configMap:
-            name: {{ include "epona.name" . }}
+          downwardAPI:
+            items:
+              - path: epona.properties
+                fieldRef:
+                  fieldPath: metadata.annotations['epona.io/config']
         {{- if $isCluster }}
         # Aeron's buffers do not fit the 64 MB that a container has by default.
         - name: shm

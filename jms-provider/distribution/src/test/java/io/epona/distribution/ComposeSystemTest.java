@@ -148,6 +148,7 @@ class ComposeSystemTest {
         }
         List<String> command =
                 service.at("command").items().stream().map(YamlNode::text).toList();
-        return new ContainerSpec(name, user, command, service.at("environment").texts(), mounts);
+        return new ContainerSpec(
+                name, user, List.of(), command, service.at("environment").texts(), mounts);
     }
 }

@@ -90,8 +90,8 @@ final class ContainerSandbox implements AutoCloseable {
                 ip link set veth%1$d master br0 up""".formatted(host, MTU, network.pid()));
         shell(network, "ip address add " + address + "/24 dev eth0; ip link set eth0 up");
         Path hosts = Files.writeString(directory.resolve("hosts-" + network.pid()), hosts(spec.dnsName(), address));
-        List<String> command = new ArrayList<>(image.words("ENTRYPOINT"));
-        command.addAll(spec.arguments().isEmpty() ? image.words("CMD") : spec.arguments());
+        List<String> command = new ArrayList<>(spec.command().isEmpty() ? image.words("ENTRYPOINT") : spec.command());
+        command.addAll(spec.command().isEmpty() && spec.arguments().isEmpty() ? image.words("CMD") : spec.arguments());
         Container container = new Container(spec, address, network, enter(network, spec, hosts, command), hosts);
         containers.add(container);
         return container;
@@ -126,8 +126,8 @@ final class ContainerSandbox implements AutoCloseable {
 
     /** Starts a command in the hub, which sees only the files under {@code /client}. */
     ShellCommand client(Path files, String... command) throws IOException {
-        List<Mount> mounts = List.of(Mount.readOnly(files, "/client"), Mount.tmpfs("exec", image.argument("WORKDIR")));
-        ContainerSpec spec = new ContainerSpec("", "0:0", List.of(), Map.of(), mounts);
+        List<Mount> mounts = List.of(Mount.writable(files, "/client"), Mount.tmpfs("exec", image.argument("WORKDIR")));
+        ContainerSpec spec = new ContainerSpec("", "0:0", List.of(), List.of(), Map.of(), mounts);
         return enter(hub, spec, directory.resolve("hosts"), List.of(command));
     }
 

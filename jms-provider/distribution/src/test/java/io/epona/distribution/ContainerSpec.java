@@ -9,10 +9,16 @@ import java.util.Map;
  *
  * @param dnsName resolves to the container's address
  * @param user as {@code UID:GID}
+ * @param command empty for the entry point of the image
  * @param arguments empty for those of the image
  */
 record ContainerSpec(
-        String dnsName, String user, List<String> arguments, Map<String, String> environment, List<Mount> mounts) {
+        String dnsName,
+        String user,
+        List<String> command,
+        List<String> arguments,
+        Map<String, String> environment,
+        List<Mount> mounts) {
     /** As {@code run.sh} takes it. */
     record Mount(String kind, String source, String target) {
         static Mount readOnly(Path source, String target) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.BuildVersion;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ class HelmChartTest {
     @ValueSource(
             strings = {
                 "replicas=3",
+                "maintenance=true",
                 "replicas=1,users.enabled=false,tls.enabled=false,networkPolicy.enabled=false",
                 "replicas=7,users.permissions=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
                         + "metrics.podMonitorLabels.a=b,podAnnotations.a=b,service.annotations.a=b,nodeSelector.a=b,"
@@ -71,12 +73,14 @@ class HelmChartTest {
     }
 
     @Test
-    void shouldRestartThePodsForChangedSettings() throws Exception {
-        assertNotEquals(
-                RenderedChart.of(directory, REQUIRED).statefulSet().at("template"),
-                RenderedChart.of(directory, REQUIRED + ",config=resumeGraceMs=9000")
-                        .statefulSet()
-                        .at("template"));
+    void shouldChangeSettingsOnlyInTheRevisionOfThePods() throws Exception {
+        RenderedChart before = RenderedChart.of(directory, REQUIRED);
+        RenderedChart after = RenderedChart.of(directory, REQUIRED + ",config=resumeGraceMs=9000");
+
+        assertNotEquals(before.statefulSet().at("template"), after.statefulSet().at("template"));
+        List<YamlNode> changed = new ArrayList<>(after.manifests());
+        changed.removeAll(before.manifests());
+        assertEquals(after.all("StatefulSet"), changed);
     }
 
     @Test

@@ -64,7 +64,7 @@ record RenderedChart(List<YamlNode> manifests) {
         return container().at("ports").named(name).text("containerPort");
     }
 
-    private String podName(int index) {
+    String podName(int index) {
         return all("StatefulSet").get(0).text("metadata", "name") + "-" + index;
     }
 
@@ -92,6 +92,8 @@ record RenderedChart(List<YamlNode> manifests) {
                             .equals("metadata.labels['apps.kubernetes.io/pod-index']");
             environment.put(variable.text("name"), isIndex ? Integer.toString(index) : variable.text("value"));
         }
+        List<String> command =
+                container().at("command").items().stream().map(YamlNode::text).toList();
         List<String> arguments = new ArrayList<>();
         container().at("args").items().forEach(argument -> arguments.add(argument.text()));
         environment.forEach((name, value) -> arguments.replaceAll(each -> each.replace("$(" + name + ")", value)));
@@ -102,6 +104,7 @@ record RenderedChart(List<YamlNode> manifests) {
         return new ContainerSpec(
                 podName(index) + "." + statefulSet().text("serviceName") + ".messaging.svc.cluster.local",
                 pod().text("securityContext", "runAsUser") + ":" + pod().text("securityContext", "runAsGroup"),
+                command,
                 arguments,
                 environment,
                 mounts);
@@ -120,10 +123,13 @@ record RenderedChart(List<YamlNode> manifests) {
             return Mount.readOnly(secret, target);
         }
         Path files = Files.createDirectories(directory.resolve(name + "-" + podName(index)));
-        if (volume.at("configMap").isPresent()) {
-            for (Map.Entry<String, String> file :
-                    all("ConfigMap").get(0).at("data").texts().entrySet()) {
-                Files.writeString(files.resolve(file.getKey()), file.getValue());
+        if (volume.at("downwardAPI").isPresent()) {
+            for (YamlNode item : volume.at("downwardAPI", "items").items()) {
+                String key =
+                        item.text("fieldRef", "fieldPath").replaceFirst("^metadata\\.annotations\\['(.*)']$", "$1");
+                Files.writeString(
+                        files.resolve(item.text("path")),
+                        statefulSet().text("template", "metadata", "annotations", key));
             }
             return Mount.readOnly(files, target);
         }
