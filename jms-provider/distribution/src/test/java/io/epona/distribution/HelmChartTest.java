@@ -2,6 +2,7 @@ package io.epona.distribution;
 
 import static io.epona.distribution.RenderedChart.REQUIRED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -81,6 +82,19 @@ class HelmChartTest {
         List<YamlNode> changed = new ArrayList<>(after.manifests());
         changed.removeAll(before.manifests());
         assertEquals(after.all("StatefulSet"), changed);
+    }
+
+    @Test
+    void shouldRunNoBrokerButMountItsVolumesInMaintenance() throws Exception {
+        YamlNode container =
+                RenderedChart.of(directory, REQUIRED + ",maintenance=true").container();
+
+        assertEquals(List.of("sleep", "infinity"), container.at("command").value());
+        for (String absent : List.of("args", "startupProbe", "livenessProbe", "readinessProbe")) {
+            assertFalse(container.at(absent).isPresent(), absent);
+        }
+        assertEquals(
+                "/var/lib/epona", container.at("volumeMounts").named("data").text("mountPath"));
     }
 
     @Test

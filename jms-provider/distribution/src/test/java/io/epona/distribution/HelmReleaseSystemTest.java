@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.server.BuildVersion;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +13,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the chart's pods, with the command, environment, volumes and probes that Helm renders. */
 class HelmReleaseSystemTest {
     private static final String COMMIT_POSITION = "epona_cluster_commit_position_bytes";
+    private static final String RESTORE = "Restoring under Helm";
 
     @TempDir
     private static Path shared;
@@ -24,6 +30,9 @@ class HelmReleaseSystemTest {
 
     @TempDir
     private Path directory;
+
+    @RegisterExtension
+    private final ManualSections manual = new ManualSections();
 
     private final List<String> sent = new ArrayList<>();
 
@@ -109,6 +118,39 @@ class HelmReleaseSystemTest {
 
             assertAllArrive(release, producer);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    @Tag("soak")
+    @Follows("backup.md#" + RESTORE)
+    void shouldRestoreABackup(int replicas) throws Exception {
+        Files.createSymbolicLink(directory.resolve("epona-" + BuildVersion.text()), image.home());
+        Files.writeString(directory.resolve("installed.yaml"), """
+                replicas: %d
+                image: {repository: epona}
+                users: {secret: epona-users}
+                tls: {secret: epona-tls}""".formatted(replicas));
+        ShellCommand.run(shared, "rm", "-rf", "secrets/backups");
+        try (SandboxRelease release = install("replicas=" + replicas)) {
+            release.startAll();
+            succeed(release, "send queue://orders --count 2");
+            succeed(release, "backup /client/backups/epona");
+            succeed(release, "send queue://orders --count 1");
+
+            for (int number = 1; number <= 3; number++) {
+                release.run(manual.block(RESTORE, number));
+            }
+
+            assertEquals(
+                    2, succeed(release, "messages browse queue://orders --json").size());
+        }
+    }
+
+    private static List<String> succeed(SandboxRelease release, String command) throws Exception {
+        ShellCommand client = release.client(command);
+        assertEquals(0, client.exitCode(), () -> client.err() + release.sandbox.logs());
+        return client.out();
     }
 
     /** Each pod starts, and waits without a restart, while the others have no names. */

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 
 /** A release of the chart with users and TLS, whose pods run in a sandbox. The test plays the StatefulSet controller. */
 final class SandboxRelease implements AutoCloseable {
-    final RenderedChart chart;
     final ContainerSandbox sandbox;
 
+    private RenderedChart chart;
     private final Path directory;
     private final Path secrets;
     private final Map<Integer, Container> pods = new TreeMap<>();
@@ -67,6 +67,63 @@ final class SandboxRelease implements AutoCloseable {
 
     void delete(int index) throws IOException, InterruptedException {
         assertEquals(0, sandbox.remove(pods.remove(index)), "graceful shutdown");
+    }
+
+    /**
+     * Runs a script with the stand-ins for {@code helm} and {@code kubectl}. If it installs the release anew, the pods are
+     * replaced.
+     */
+    void run(String script) throws Exception {
+        Path manifests = directory.resolve("manifests.yaml");
+        Files.writeString(manifests, "");
+        Path processes = Files.createDirectories(directory.resolve("pods"));
+        for (int index : pods.keySet()) {
+            Files.writeString(
+                    processes.resolve(chart.podName(index)),
+                    pod(index).process().pid());
+        }
+        String standIns =
+                Path.of("src/test/container/kubernetes.sh").toAbsolutePath().toString();
+        ShellCommand.run(
+                directory,
+                "bash",
+                "-eo",
+                "pipefail",
+                "-c",
+                ". \"$0\"; CLIENT_ROOT=$1\n" + script,
+                standIns,
+                secrets.toString());
+        if (Files.size(manifests) > 0) {
+            replacePods(new RenderedChart(YamlNode.documents(Files.readAllLines(manifests))));
+        }
+    }
+
+    private void replacePods(RenderedChart installed) throws Exception {
+        for (Container pod : pods.values()) {
+            sandbox.remove(pod);
+        }
+        chart = installed;
+        startAll();
+    }
+
+    /** Starts all pods with their names, and waits until they are ready. */
+    void startAll() throws Exception {
+        for (int index = 0; index < chart.replicas(); index++) {
+            start(index, 10 + index);
+            sandbox.publish(pod(index));
+        }
+        if (chart.container().at("readinessProbe").isPresent()) {
+            awaitReady();
+            return;
+        }
+        for (Container pod : pods.values()) {
+            Path name = Path.of("/proc", pod.process().pid(), "comm");
+            sandbox.await(
+                    () -> Files.readString(name)
+                            .strip()
+                            .equals(pod.spec().command().get(0)),
+                    "container runs");
+        }
     }
 
     /** @param probe the name of a probe of the container */

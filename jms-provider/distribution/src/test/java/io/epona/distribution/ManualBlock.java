@@ -1,0 +1,44 @@
+package io.epona.distribution;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A fenced code block of the operations manual.
+ *
+ * @param section its page and heading, as {@code backup.md#Restoring}
+ * @param line where it starts
+ */
+record ManualBlock(String section, int line, String language, String text) {
+    private static final String FENCE = "```";
+    private static final Set<String> NOT_COMMANDS = Set.of("text", "ini", "java", "xml", "properties");
+
+    static List<ManualBlock> readAll(String page) throws IOException {
+        List<ManualBlock> blocks = new ArrayList<>();
+        List<String> lines = Files.readAllLines(Path.of("../../docs/operations", page));
+        String heading = "";
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).strip();
+            if (line.startsWith("#")) {
+                heading = line.replaceFirst("#+ ", "");
+            } else if (line.startsWith(FENCE)) {
+                int start = i + 1;
+                do {
+                    i++;
+                } while (!lines.get(i).strip().equals(FENCE));
+                String text = String.join("\n", lines.subList(start, i)).stripIndent();
+                blocks.add(new ManualBlock(page + "#" + heading, start, line.substring(FENCE.length()), text));
+            }
+        }
+        return blocks;
+    }
+
+    /** A block without a language counts, too. */
+    boolean hasCommands() {
+        return !NOT_COMMANDS.contains(language);
+    }
+}
