@@ -18,6 +18,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.session.ConnectionDetailReport;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConnectionReport;
 import io.epona.broker.session.ConsumerReport;
@@ -74,6 +75,7 @@ public final class ReportRequestHandler implements ClientRequestHandler {
         byName.put("users", new UserListReport(access));
         byName.put("permissions", new EffectivePermissionReport(access));
         byName.put("connections", new ConnectionReport(connections));
+        byName.put("connection", new ConnectionDetailReport(connections));
         byName.put("consumers", new ConsumerReport(state, connections, false));
         byName.put("slowConsumers", new ConsumerReport(state, connections, true));
         byName.put("browsableQueue", new QueueExistenceReport(state.destinations()));

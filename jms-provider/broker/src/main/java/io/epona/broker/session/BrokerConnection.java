@@ -71,6 +71,10 @@ public final class BrokerConnection {
         protocolVersion = version;
     }
 
+    int protocolVersion() {
+        return protocolVersion;
+    }
+
     /** Whether the client can decompress messages. If not, the broker does it. */
     boolean supportsCompression() {
         return protocolVersion >= Protocol.COMPRESSION_VERSION;

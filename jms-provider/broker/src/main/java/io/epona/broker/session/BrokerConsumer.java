@@ -4,6 +4,7 @@ import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.flow.ConsumerBackpressure;
 import io.epona.broker.queue.ConsumerDeliverySender;
@@ -16,6 +17,7 @@ import io.epona.broker.queue.QueueEntryVisitor;
 import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.selector.MessageSelector;
 import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.Protocol;
@@ -81,7 +83,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.subscription = source.subscription();
         this.consumer = new QueueConsumer(source.queue(), this, source.filter());
         this.isLoaded = false;
-        this.selector = source.filter() == null ? "" : source.filter().toString();
+        this.selector = SelectorTextParser.text(source.selector());
         this.sinceMs = service.nowMs();
         source.queue().attach(consumer);
         if (subscription != null) {
@@ -115,11 +117,17 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * The queue that a consumer reads.
      *
      * @param subscription the non-durable subscription that owns the queue; null otherwise
-     * @param filter the consumer's selector; null for all messages
+     * @param selector the selector of the consumer or of its subscription; null for all messages
+     * @param filter applies a queue consumer's selector; null otherwise, since a subscription filters on arrival
      */
-    record ConsumerSource(MessageQueue queue, NonDurableSubscription subscription, QueueEntryFilter filter) {
+    record ConsumerSource(
+            MessageQueue queue,
+            NonDurableSubscription subscription,
+            MessageSelector selector,
+            QueueEntryFilter filter) {
         static ConsumerSource of(NonDurableSubscription subscription) {
-            return new ConsumerSource(subscription.queue(), subscription, null);
+            return new ConsumerSource(
+                    subscription.queue(), subscription, subscription.terms().selector(), null);
         }
     }
 

@@ -122,21 +122,15 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public boolean mayReadMessages(PermissionScope destination) {
-        // Every user has permissions on a temporary destination, but only its owner may read from it.
-        return has(Permission.ADMINISTER, destination)
-                || isMonitor() && !destination.isTemporary() && has(readPermission(destination), destination);
+        return access.users().mayReadMessages(user, destination);
     }
 
     @Override
     public boolean mayTrace(PermissionScope destination) {
         return has(Permission.ADMINISTER, destination)
                 || !access.users()
-                        .decide(user, readPermission(destination), destination)
+                        .decide(user, destination.readPermission(), destination)
                         .isDeniedByRule();
-    }
-
-    private static Permission readPermission(PermissionScope destination) {
-        return destination.kind() == PermissionScope.Kind.TOPIC ? Permission.RECEIVE : Permission.BROWSE;
     }
 
     @Override

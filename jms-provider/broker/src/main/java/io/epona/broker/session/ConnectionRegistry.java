@@ -19,15 +19,18 @@ import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
 public final class ConnectionRegistry implements JournaledState {
     private static final AsyncLogger LOGGER = AsyncLogger.of(ConnectionRegistry.class);
+    private static final int LONG_HEX_DIGITS = 16;
 
     /** The approximate size of a consumer's attachment record. */
     private static final int RECORD_LENGTH = 48;
@@ -191,18 +194,24 @@ public final class ConnectionRegistry implements JournaledState {
         return byNumber.tailMap(number, true).values();
     }
 
+    /** Finds a connection by its id as reports show it. Transaction listings show it as a UUID, with dashes. */
+    Optional<BrokerConnection> find(String id) {
+        String plain = id.replace("-", "");
+        if (plain.length() != 2 * LONG_HEX_DIGITS || !plain.chars().allMatch(HexFormat::isHexDigit)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(byId.get(new ConnectionId(
+                HexFormat.fromHexDigitsToLong(plain, 0, LONG_HEX_DIGITS),
+                HexFormat.fromHexDigitsToLong(plain, LONG_HEX_DIGITS, plain.length()))));
+    }
+
     /**
      * Closes a connection permanently at an administrator's request, and requeues its unacknowledged messages.
      *
      * @param id the connection id as reports show it
      */
     public void close(String id) throws RequestRejectedException {
-        // Transaction listings show the id as a UUID, with dashes.
-        String plain = id.replace("-", "");
-        BrokerConnection connection = byId.values().stream()
-                .filter(each -> each.id().toString().replace("-", "").equalsIgnoreCase(plain))
-                .findFirst()
-                .orElseThrow(
+        BrokerConnection connection = find(id).orElseThrow(
                         () -> new RequestRejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
         LOGGER.warn("connection closed by an administrator: client={}", connection.name());
         ClientSocket peer = connection.peer();

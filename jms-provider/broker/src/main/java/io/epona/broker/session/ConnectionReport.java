@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Reports the connections, in creation order. */
 public final class ConnectionReport implements Report {
-    private static final List<String> COLUMNS = List.of(
+    static final List<String> COLUMNS = List.of(
             "connection",
             "clientId",
             "user",
@@ -39,18 +39,23 @@ public final class ConnectionReport implements Report {
                 return;
             }
             cursor = connection.number();
-            ClientSocket peer = connection.peer();
-            page.add(
-                    connection.id().toString(),
-                    connection.clientId(),
-                    connection.userName(),
-                    connection.address(),
-                    connection.sinceMs(),
-                    (long) connection.sessions().size(),
-                    (long) connection.consumers().count(),
-                    peer == null,
-                    peer != null && peer.isWritable(),
-                    connection.displayName());
+            page.add(cells(connection).toArray());
         }
+    }
+
+    /** Returns the values of the {@link #COLUMNS}. */
+    static List<Object> cells(BrokerConnection connection) {
+        ClientSocket peer = connection.peer();
+        return List.of(
+                connection.id().toString(),
+                connection.clientId(),
+                connection.userName(),
+                connection.address(),
+                connection.sinceMs(),
+                (long) connection.sessions().size(),
+                (long) connection.consumers().count(),
+                peer == null,
+                peer != null && peer.isWritable(),
+                connection.displayName());
     }
 }

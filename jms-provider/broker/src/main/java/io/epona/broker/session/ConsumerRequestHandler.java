@@ -281,10 +281,10 @@ public final class ConsumerRequestHandler {
         if (!kind.isTopic()) {
             requireNow(request);
             MessageQueue queue = state.destinations().queue(request.destination(), connection.permissions());
-            return new BrokerConsumer.ConsumerSource(queue, null, deliveries.filter(selector));
+            return new BrokerConsumer.ConsumerSource(queue, null, selector, deliveries.filter(selector));
         }
         if (kind.isDurable()) {
-            return new BrokerConsumer.ConsumerSource(subscription(connection, request, selector), null, null);
+            return new BrokerConsumer.ConsumerSource(subscription(connection, request, selector), null, selector, null);
         }
         Topic topic = topic(connection, request.destination());
         if (kind.isShared()) {

@@ -22,6 +22,10 @@ record PermissionRule(
 
     /** The destinations of one kind whose names match a pattern. */
     record DestinationPattern(PermissionScope.Kind kind, NamePattern pattern) {
+        boolean covers(DestinationPattern other) {
+            return kind == other.kind && pattern.covers(other.pattern.text());
+        }
+
         private boolean holdsAll(PermissionScope scope, boolean isPattern) {
             return kind == scope.kind() && (isPattern ? pattern.covers(scope.name()) : pattern.matches(scope.name()));
         }

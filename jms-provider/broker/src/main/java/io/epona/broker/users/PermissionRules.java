@@ -194,6 +194,27 @@ public final class PermissionRules {
         return false;
     }
 
+    /**
+     * Whether the roles have a permission on some queue or topic. Errs towards true if only several deny patterns
+     * together cover an allow pattern.
+     */
+    boolean allowsAny(Set<String> roles, Permission right) {
+        List<PermissionRule.DestinationPattern> denied = new ArrayList<>();
+        for (PermissionRule rule : rules) {
+            if (!rule.appliesTo(roles, right)) {
+                continue;
+            }
+            if (!rule.isAllowing()) {
+                denied.addAll(rule.destinations());
+            } else if (rule.destinations().stream()
+                    .filter(allowed -> allowed.kind() != PermissionScope.Kind.BROKER)
+                    .anyMatch(allowed -> denied.stream().noneMatch(denial -> denial.covers(allowed)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Describes the rules that name an unknown role, which may be a typo. */
     public List<String> unknownRoles(Set<String> knownRoles) {
         List<String> strangers = new ArrayList<>();

@@ -56,6 +56,11 @@ public record PermissionScope(Kind kind, String name) {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 
+    /** Returns the permission to read this destination's messages. */
+    public Permission readPermission() {
+        return kind == Kind.TOPIC ? Permission.RECEIVE : Permission.BROWSE;
+    }
+
     @Override
     public String toString() {
         return switch (kind) {

@@ -141,6 +141,33 @@ public final class Users {
     }
 
     /**
+     * Whether the user may see the content of a destination's messages in reports, such as search results.
+     *
+     * @param user null for an anonymous client
+     */
+    public boolean mayReadMessages(User user, PermissionScope destination) {
+        // Every user has permissions on a temporary destination, but only its owner may read from it.
+        return decide(user, Permission.ADMINISTER, destination).isAllowed()
+                || isMonitor(user)
+                        && !destination.isTemporary()
+                        && decide(user, destination.readPermission(), destination)
+                                .isAllowed();
+    }
+
+    /**
+     * Whether the user may have a permission on some queue or topic. It tells what to offer, and authorizes nothing.
+     *
+     * @param user null for an anonymous client
+     */
+    public boolean hasOnAnyDestination(User user, Permission right) {
+        Set<String> roles = user == null ? Set.of() : user.roles();
+        // Without rules, and for an admin, the decision does not depend on the scope.
+        return rights == null || roles.contains(User.ADMIN)
+                ? decide(user, right, PermissionScope.BROKER).isAllowed()
+                : rights.allowsAny(roles, right);
+    }
+
+    /**
      * Decides whether the user has a permission.
      *
      * @param user null for an anonymous client

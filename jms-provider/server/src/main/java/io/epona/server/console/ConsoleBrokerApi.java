@@ -1,5 +1,7 @@
 package io.epona.server.console;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.BuildVersion;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -7,6 +9,7 @@ import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.monitor.HealthFinding;
 import jakarta.jms.JMSException;
+import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -20,12 +23,26 @@ final class ConsoleBrokerApi {
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("version", BuildVersion.text());
         overview.put("status", view.status());
+        overview.put("process", processUsage());
         overview.put("destinations", view.destinations().size());
         overview.put("messages", view.sum("messages"));
         overview.put(
                 "findings",
                 HealthFinding.in(view).stream().map(HealthFinding::fields).toList());
         return HttpHandlerResponse.json(overview);
+    }
+
+    /** The actual usage and limits of the process, from which the broker's budgets are derived. */
+    private static Map<String, Object> processUsage() {
+        Runtime runtime = Runtime.getRuntime();
+        Map<String, Object> usage = new LinkedHashMap<>();
+        usage.put("heapUsedBytes", runtime.totalMemory() - runtime.freeMemory());
+        usage.put("heapMaxBytes", runtime.maxMemory());
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+            usage.put("openFiles", unix.getOpenFileDescriptorCount());
+            usage.put("maxOpenFiles", unix.getMaxFileDescriptorCount());
+        }
+        return usage;
     }
 
     HttpHandlerResponse history(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -42,6 +59,23 @@ final class ConsoleBrokerApi {
 
     HttpHandlerResponse connections(HttpHandlerRequest request) throws HttpException, JMSException {
         return HttpHandlerResponse.report(request.login(), "connections", "");
+    }
+
+    /** Responds with one connection, and its consumers as rows. */
+    HttpHandlerResponse connection(HttpHandlerRequest request) throws HttpException, JMSException {
+        String id = request.require("connection");
+        EponaAdmin admin = request.login().admin();
+        Map<String, Object> connection = BrokerStatusSnapshot.rows(admin, "connection", id).stream()
+                .findFirst()
+                .orElseThrow(() -> new HttpException(HttpException.NOT_FOUND, "no such connection: connection=" + id));
+        return HttpHandlerResponse.rows(rows -> {
+            admin.forEachRow("consumers", "", consumer -> {
+                if (consumer.get("connection").equals(connection.get("connection"))) {
+                    rows.accept(consumer);
+                }
+            });
+            return Map.of("connection", connection);
+        });
     }
 
     HttpHandlerResponse consumers(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -32,6 +32,7 @@ public final class ConsoleRoutes {
         ConsoleDestinationSettingsApi settings = new ConsoleDestinationSettingsApi(configuration);
         return List.of(
                 new HttpRoute(GET, "/api/broker", new ConsoleIdentityApi(configuration)::identity),
+                new HttpRoute(GET, "/api/me", new ConsoleCallerApi()::describe),
                 new HttpRoute(GET, "/api/users", users::list),
                 new HttpRoute(GET, "/api/users/permissions", users::permissions),
                 new HttpRoute(GET, "/api/destinations/settings", settings::list),
@@ -71,6 +72,7 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/stages", broker::stages));
         routes.add(HttpRoute.post("/api/reload", broker::reload));
         routes.add(new HttpRoute(GET, "/api/connections", broker::connections));
+        routes.add(new HttpRoute(GET, "/api/connections/details", broker::connection));
         routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
         routes.add(new HttpRoute(GET, "/api/consumers", broker::consumers));
         routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));

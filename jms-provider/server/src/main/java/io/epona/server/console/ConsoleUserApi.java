@@ -33,12 +33,8 @@ final class ConsoleUserApi {
     /** Decides for the given destinations, which need not exist, or else for the broker. */
     HttpHandlerResponse permissions(HttpHandlerRequest request) throws HttpException, JMSException {
         String user = request.text("user", "");
-        List<String> given = request.all("destination");
-        if (given.size() > MAX_DESTINATIONS) {
-            throw new HttpException(
-                    HttpException.BAD_REQUEST,
-                    "too many destinations: count=" + given.size() + " limit=" + MAX_DESTINATIONS);
-        } else if (user.contains(" ")) {
+        List<String> given = destinations(request);
+        if (user.contains(" ")) {
             throw new HttpException(HttpException.BAD_REQUEST, "user name must not contain spaces: user=" + user);
         }
         EponaAdmin admin = request.login().admin();
@@ -51,6 +47,17 @@ final class ConsoleUserApi {
             }
         }
         return HttpHandlerResponse.json(Map.of("rows", rows));
+    }
+
+    /** Returns the destinations whose permissions a request asks for. */
+    static List<String> destinations(HttpHandlerRequest request) throws HttpException {
+        List<String> given = request.all("destination");
+        if (given.size() > MAX_DESTINATIONS) {
+            throw new HttpException(
+                    HttpException.BAD_REQUEST,
+                    "too many destinations: count=" + given.size() + " limit=" + MAX_DESTINATIONS);
+        }
+        return given;
     }
 
     private static List<Map<String, Object>> decisions(EponaAdmin admin, String user, String destination)

@@ -5,7 +5,7 @@ public final class HttpException extends Exception {
     /** The request is invalid. */
     public static final int BAD_REQUEST = 400;
     /** Credentials are missing or wrong. */
-    static final int UNAUTHORIZED = 401;
+    public static final int UNAUTHORIZED = 401;
     /** The caller lacks permission. */
     static final int FORBIDDEN = 403;
     /** The resource does not exist. */

@@ -130,6 +130,12 @@ public final class HttpHandlerRequest implements AutoCloseable {
         }
     }
 
+    /** {@linkplain #authenticate Authenticates} the caller, and returns who they are. */
+    public HttpCaller caller() throws HttpException {
+        authenticate();
+        return logins.caller(header("Authorization"), peer);
+    }
+
     /** Returns the body, which is empty unless the route {@linkplain HttpRoute#readsBody reads it}. */
     public byte[] body() {
         return body;

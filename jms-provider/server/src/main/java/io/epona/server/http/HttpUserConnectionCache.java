@@ -112,6 +112,20 @@ final class HttpUserConnectionCache implements AutoCloseable {
         return local.isStandby();
     }
 
+    /** Looks up the user that an already authenticated request names. */
+    HttpCaller caller(String header, HttpPeer peer) throws HttpException {
+        Users users = local.broker()
+                .map(EponaBroker::users)
+                .or(local::users)
+                .orElseThrow(() -> new HttpException(HttpException.UNAVAILABLE, local.unavailability()));
+        HttpBasicCredentials credentials = HttpBasicCredentials.parse(header);
+        return new HttpCaller(
+                credentials.isAnonymous()
+                        ? users.ofCertificate(peer.certificateNames())
+                        : users.user(credentials.user()),
+                users);
+    }
+
     /** The broker maps the certificate to a user, as it does on its own TLS port. */
     private HttpUserBrokerConnection connect(HttpPeer peer) throws HttpException {
         InJvmCertificateAlias alias =

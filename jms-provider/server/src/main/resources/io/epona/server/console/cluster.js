@@ -1,4 +1,5 @@
 // The cluster as this node sees it. It is the only page that a follower can show.
+import { me, needs } from "./access.js";
 import { action, age, callApi, bytes, count, findingList, h, confirmDialog, render, table, tile } from "./page.js";
 
 function label(role) {
@@ -40,7 +41,7 @@ async function stepDown() {
 
 export function cluster() {
     const root = h("div");
-    const button = action("Step down…", stepDown, "danger");
+    const button = needs("administerBroker", action("Step down…", stepDown, "danger"));
     return { root, refresh: async () => {
         const view = await callApi("cluster");
         render(root,
@@ -67,8 +68,12 @@ export function isStandby() {
     return callApi("cluster").then((view) => view.role !== "leader", () => false);
 }
 
+let isClustered = null;
+
 /** Adds the page to the navigation, unless this is a single broker or the user may not see it. */
-export function offerCluster() {
-    const entry = document.getElementById("cluster");
-    return callApi("cluster").then(() => entry.hidden = false, (error) => entry.hidden = [403, 404].includes(error.status));
+export async function offerCluster() {
+    if (me?.monitor) {
+        isClustered ??= await callApi("cluster").then(() => true, (error) => error.status === 404 ? false : null);
+    }
+    document.getElementById("cluster").hidden = !isClustered;
 }

@@ -1,9 +1,12 @@
 // The console's entry point: routing, periodic refresh and the top-level pages.
-import { action, age, callApi, bytes, count, duration, findingList, h, isMonitor, link, confirmDialog, render, table, showStatus, tile, time } from "./page.js";
+import { action, age, callApi, bytes, count, duration, findingList, h, link, confirmDialog, render, table, showStatus, tile, time } from "./page.js";
+import { loadAccess, mayList, me, needs } from "./access.js";
+import { budgets } from "./budgets.js";
 import { charts, depthChart, fsyncChart, rateChart } from "./charts.js";
+import { clientLink, clients, connectionPage } from "./clients.js";
 import { cluster, isStandby, offerCluster } from "./cluster.js";
 import { showIdentity } from "./identity.js";
-import { addressOf, consumerColumns, destinationPage } from "./queue.js";
+import { destinationPage } from "./queue.js";
 import { subscriptionPage, subscriptions } from "./subscriptions.js";
 import { schedules, search, trace } from "./time.js";
 import { user, users } from "./users.js";
@@ -30,17 +33,12 @@ function overview() {
     const root = h("div", {}, summary, history.root, deepest);
     let before = null;
     return { root, refresh: async () => {
-        let now;
-        try {
-            now = await callApi("overview");
-        } catch (error) {
-            if (error.status !== 403) {
-                throw error;
-            }
-            // A user who may administer only some destinations starts on their list.
-            location.hash = "#/destinations";
+        if (me?.monitor === false) {
+            // A user who may use only some destinations starts on their list.
+            location.replace("#/destinations");
             return;
         }
+        const now = await callApi("overview");
         const fullest = await callApi("destinations", { sort: "-messages", limit: 10 });
         const status = now.status;
         const seconds = before ? (status.nowMs - before.nowMs) / 1000 : 0;
@@ -60,7 +58,9 @@ function overview() {
                 tile("transactions in doubt", count(status.preparedBranches)),
                 tile("disk free", status.journalSegmentBytes === 0 ? "–" : bytes(status.diskFreeBytes), status.diskFull),
                 tile("uptime", age(status.nowMs - status.startedMs)),
-                tile("version", now.version)));
+                tile("version", now.version)),
+            h("h2", {}, "Budgets"),
+            budgets(now));
         render(deepest, h("h2", {}, "Deepest destinations"), table(destinationColumns, fullest.rows));
         before = status;
         await history.refresh();
@@ -83,7 +83,10 @@ function destinations() {
     let offset = 0;
     let order = "destination";
     const refresh = async () => {
-        restriction.hidden = await isMonitor();
+        restriction.hidden = me?.monitor ?? true;
+        if (!mayList()) {
+            return;
+        }
         const page = await callApi("destinations", { search: search.value, sort: order, offset, limit: PAGE });
         render(list, table(destinationColumns, page.rows, { order, change }));
         from.textContent = `${count(Math.min(page.total, offset + 1))} to ${count(offset + page.rows.length)} of ${count(page.total)}`;
@@ -109,47 +112,10 @@ function destinations() {
         const uri = await confirmDialog("Enter the destination to create.", "Create", "queue://name or topic://name");
         return uri ? `${(await callApi("destinations/create", { destination: uri }, "POST")).created} created` : null;
     });
-    const root = h("div", {}, h("h1", {}, "Destinations"), restriction, h("div", { class: "bar" }, search, previous, next, from, create), list);
+    const root = h("div", {}, h("h1", {}, "Destinations"), restriction,
+        h("div", { class: "bar" }, [search, previous, next, from].map((each) => needs("list", each)), needs("createDestination", create)),
+        needs("list", list));
     return { root, refresh };
-}
-
-function clients() {
-    const root = h("div");
-    return { root, refresh: async () => {
-        const connections = await callApi("connections");
-        const consumers = await callApi("consumers");
-        const slow = consumers.rows.filter((row) => row.slow);
-        const where = { title: "Destination", name: true, show: (row) => link(row.destination) };
-        render(root,
-            h("h1", {}, "Clients"),
-            slow.length > 0 ? h("h2", { class: "bad" }, "Slow consumers") : null,
-            slow.length > 0 ? table([where, ...consumerColumns], slow) : null,
-            h("h2", {}, "Connections"),
-            h("div", { class: "bar" }, action("Reload users and permissions", async () => {
-                await callApi("reload", {}, "POST");
-                return "users and permissions reloaded";
-            })),
-            table([
-                { title: "Client", name: true, show: (row) => row.clientId || row.connection },
-                { title: "Name", name: true, show: (row) => row.name },
-                { title: "User", show: (row) => row.user || "–" },
-                { title: "Address", show: addressOf },
-                { title: "Since", show: (row) => time(row.sinceMs) },
-                { title: "Sessions", number: true, show: (row) => count(row.sessions) },
-                { title: "Consumers", number: true, show: (row) => count(row.consumers) },
-                { title: "State", show: (row) => row.lost ? h("span", { class: "bad" }, "lost") : row.takesData ? "open" : "not reading" },
-                { title: "", show: (row) => action("Close…", async () => {
-                    const text = `Close the connection of ${row.clientId || row.address}? The client cannot resume it, and its application sees a failure.`;
-                    if (!await confirmDialog(text, "Close")) {
-                        return null;
-                    }
-                    await callApi("connections/close", { connection: row.connection }, "POST");
-                    return "closed";
-                }, "danger") },
-            ], connections.rows),
-            h("h2", {}, "Consumers"),
-            table([where, ...consumerColumns], consumers.rows.slice(0, 500)));
-    } };
 }
 
 function transactions() {
@@ -169,7 +135,7 @@ function transactions() {
             { title: "Since", show: (row) => time(row.preparedMs || row.startedMs) },
             { title: "Sent", number: true, show: (row) => count(row.sent) },
             { title: "Consumed", number: true, show: (row) => count(row.consumed) },
-            { title: "Client", name: true, show: (row) => row.clientId || row.connection },
+            { title: "Client", name: true, show: clientLink },
             { title: "", show: (row) => row.state === "PREPARED"
                 ? h("div", { class: "bar" }, decide(row, "commit", "Commit"), decide(row, "rollback", "Roll back"))
                 : row.state.startsWith("HEURISTICALLY") ? decide(row, "forget", "Forget") : "" },
@@ -235,7 +201,7 @@ function disk() {
 const pages = { "": overview, destinations, subscriptions, search, schedules, clients, users, transactions, disk, cluster };
 /** Detail pages, each with the navigation entry that it belongs to. */
 const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search"], user: [user, "users"],
-    subscription: [subscriptionPage, "subscriptions"] };
+    subscription: [subscriptionPage, "subscriptions"], connection: [connectionPage, "clients"] };
 let page = null;
 let timer = 0;
 
@@ -244,7 +210,13 @@ async function refresh() {
     const shown = page;
     if (!document.hidden && !document.querySelector("dialog[open]")) {
         try {
+            // If this fails, the page's own requests tell why.
+            await loadAccess().catch(() => null);
             await showIdentity();
+            await offerCluster();
+            if (shown !== page) {
+                return;
+            }
             await shown.refresh();
             if (document.getElementById("state").dataset.lost) {
                 showStatus("");
@@ -291,4 +263,3 @@ addEventListener("keydown", (event) => {
     }
 });
 open();
-offerCluster();

@@ -1,5 +1,6 @@
-// The header's broker name, and the choice of the time zone in which all times are shown.
-import { callApi, h, timeZone } from "./page.js";
+// The header's broker name and signed-in user, and the choice of the time zone in which all times are shown.
+import { me } from "./access.js";
+import { action, callApi, h, render, timeZone } from "./page.js";
 
 /** Returns the browser's name for a Java time zone, or null if it does not know the zone. */
 function known(zone) {
@@ -26,10 +27,27 @@ function offerZones(brokerZone) {
     };
 }
 
+/** The response makes the browser prompt for credentials, which it then sends with every request. */
+const signIn = action("Sign in", async () => {
+    await callApi("me", { signIn: true });
+    location.reload();
+});
+
+function showUser() {
+    const root = document.getElementById("user");
+    root.hidden = !me;
+    if (me?.user) {
+        render(root, "Signed in as ", h("b", {}, me.user), me.roles.length > 0 ? ` (${me.roles.join(", ")})` : null);
+    } else if (me) {
+        render(root, ...me.authentication ? ["Anonymous ", signIn] : ["No authentication"]);
+    }
+}
+
 let isShown = false;
 
 /** Fills the header. It is called on every refresh, since the broker may have been starting. */
 export async function showIdentity() {
+    showUser();
     if (isShown) {
         return;
     }

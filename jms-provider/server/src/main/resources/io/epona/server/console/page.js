@@ -39,14 +39,6 @@ export async function callApi(path, parameters = {}, method = "GET", body = unde
     return answer;
 }
 
-let monitor = null;
-
-/** Whether the user may see the statistics of all destinations. Asks once, for a small report that only monitors get. */
-export async function isMonitor() {
-    monitor ??= await callApi("syncs").then(() => true, (error) => error.status === 403 ? false : Promise.reject(error));
-    return monitor;
-}
-
 export function count(value) {
     return value === null || value === undefined ? "–" : value.toLocaleString("en");
 }
@@ -163,6 +155,7 @@ export function field(label, control, hint) {
 /**
  * Shows a form in a dialog. If `submit` throws, the dialog stays open and shows the error, so that no input is lost.
  *
+ * @param submit null shows the form read-only
  * @returns the result of `submit`; null if cancelled
  */
 export function formDialog(text, verb, content, submit) {
@@ -170,7 +163,7 @@ export function formDialog(text, verb, content, submit) {
         let result = null;
         const problem = h("p", { class: "bad", role: "alert" });
         const button = h("button", { class: "main" }, verb);
-        const cancel = h("button", { type: "button", onclick: () => dialog.close() }, "Cancel");
+        const cancel = h("button", { type: "button", onclick: () => dialog.close() }, submit ? "Cancel" : "Close");
         const onsubmit = async (event) => {
             event.preventDefault();
             // A request cannot be withdrawn, so the dialog stays until its outcome is known.
@@ -187,7 +180,8 @@ export function formDialog(text, verb, content, submit) {
         const dialog = h("dialog", { class: "wide", "aria-label": verb, oncancel: (event) => cancel.disabled && event.preventDefault(), onclose: () => {
             dialog.remove();
             resolve(result);
-        } }, h("form", { onsubmit }, h("p", {}, text), content, h("footer", {}, problem, h("div", { class: "bar" }, button, cancel))));
+        } }, h("form", { onsubmit }, h("p", {}, text), h("fieldset", { disabled: !submit }, content),
+            h("footer", {}, problem, h("div", { class: "bar" }, submit && button, cancel))));
         document.body.append(dialog);
         dialog.showModal();
     });

@@ -1,29 +1,14 @@
 // The page of a queue or topic: its statistics, consumers and messages.
-import { action, age, callApi, bytes, count, h, confirmDialog, isMonitor, render, subscriptionLink, table, tile, time } from "./page.js";
+import { action, age, callApi, bytes, count, h, confirmDialog, render, showStatus, subscriptionLink, table, tile, time } from "./page.js";
+import { grant, mayList, me, needs, permissionsOn } from "./access.js";
 import { charts, depthChart, rateChart } from "./charts.js";
+import { consumerColumns } from "./clients.js";
 import { indentJson } from "./exact.js";
 import { sendButton } from "./send.js";
 import { settingsButton } from "./settings.js";
 import { delayed, newSubscription, seek } from "./time.js";
 
 const PAGE = 20;
-
-/** The console's own connections are in-VM. */
-export function addressOf(row) {
-    return row.address.startsWith("vm://") ? "in-VM" : row.address;
-}
-
-export const consumerColumns = [
-    { title: "Client", name: true, show: (row) => row.clientId || row.connection },
-    { title: "User", show: (row) => row.user || "–" },
-    { title: "Address", show: addressOf },
-    { title: "Name", name: true, show: (row) => row.name || "–" },
-    { title: "Since", show: (row) => time(row.sinceMs) },
-    { title: "Prefetched", number: true, show: (row) => count(row.prefetched) },
-    { title: "Unacknowledged", number: true, show: (row) => count(row.unacknowledged) },
-    { title: "Last acknowledged", show: (row) => time(row.acknowledgedMs) },
-    { title: "State", show: (row) => row.slow ? h("span", { class: "bad" }, "slow") : row.closed ? "closed" : "open" },
-];
 
 const causes = { expired: "expired", maxDeliveries: "too many deliveries", limit: "limit exceeded" };
 
@@ -39,16 +24,16 @@ function pause(row, others) {
         }, "main");
         return h("div", {}, h("ul", { class: "findings" }, h("li", {},
             h("b", {}, "Paused"), ` for ${pauseTargets[row.paused]}${row.pauseReason ? `: ${row.pauseReason}` : ""}`)),
-            h("div", { class: "bar" }, resume, others));
+            h("div", { class: "bar" }, needs("administer", resume), others));
     }
-    return h("div", { class: "bar" }, action("Pause…", async () => {
+    return h("div", { class: "bar" }, needs("administer", action("Pause…", async () => {
         const answer = await confirmDialog(`Pause ${destination} until it is resumed?`, "Pause", "reason (optional)", pauseTargets);
         if (!answer) {
             return null;
         }
         await callApi("destinations/pause", { destination, who: answer[1], reason: answer[0] }, "POST");
         return "paused";
-    }), ...others);
+    })), ...others);
 }
 
 /** Returns a tile for each effective limit, with its overflow policy. */
@@ -65,21 +50,24 @@ export function destinationPage(uri) {
     const consumerSection = h("div");
     const state = h("div");
     const messages = isTopic ? null : messageList({ browse: "messages", purge: "messages/purge", key: { queue: name } });
-    const send = sendButton(uri, () => messages?.load());
+    const send = needs("send", sendButton(uri, () => messages?.load()));
     const buttons = [settingsButton(uri), send];
     const history = charts([rateChart, depthChart], uri);
-    const root = h("div", { class: "unlisted" }, h("h1", {}, uri), state, numbers,
-        h("div", { class: "administration" }, isTopic ? h("div", { class: "bar" }, deletion(uri)) : actions(name, uri, messages), history.root),
-        consumerSection, messages?.root, isTopic ? newSubscription(name) : h("div", { class: "administration" }, delayed(name)));
+    const root = h("div", {}, h("h1", {}, uri), state, numbers,
+        needs("administer", isTopic ? h("div", { class: "bar" }, deletion(uri)) : actions(name, uri, messages)),
+        needs("statistics", history.root), consumerSection, messages && needs("browse", messages.root),
+        isTopic ? needs("receive", newSubscription(name)) : needs("readMessages", delayed(name)));
     return { root, refresh: async () => {
-        const found = await callApi("destinations", { search: uri, limit: 1000 })
-            .catch((error) => error.status === 403 ? { rows: [] } : Promise.reject(error));
+        const may = await permissionsOn(uri);
+        const found = mayList() ? await callApi("destinations", { search: uri, limit: 1000 }) : { rows: [] };
         const row = found.rows.find((each) => each.destination === uri);
-        root.classList.toggle("unlisted", !row);
+        const isListed = row !== undefined;
+        grant(root, { ...may, statistics: isListed, administer: isListed && may.administer, readMessages: isListed && may.readMessages });
+        messages?.permit(may.browse);
         if (!row) {
             // The broker lists a destination only to monitors and to its administrators.
-            const reason = await isMonitor() ? "This destination does not exist."
-                : "Statistics need the role monitor, or the permission administer on a destination that exists.";
+            const reason = me?.monitor || may.administer ? "This destination does not exist."
+                : "Statistics need the role monitor, or the permission administer.";
             numbers.replaceChildren();
             consumerSection.replaceChildren();
             render(state, h("p", {}, reason), h("div", { class: "bar" }, send));
@@ -140,7 +128,7 @@ function actions(queue, uri, messages) {
     }, "main");
     back.hidden = true;
     messages.showOrigins = (isShown) => { back.hidden = !isShown; };
-    return h("div", { class: "bar" }, back,
+    return h("div", { class: "bar" }, needs("browse", back),
         action("Move…", async () => {
             const target = await confirmDialog(`Move ${selection()} to which queue?`, "Move", "target queue name");
             if (!target) {
@@ -178,7 +166,11 @@ export function messageList(source) {
     const from = h("span", { class: "faint" });
     let offset = 0;
     let selector = "";
+    let isPermitted = false;
     const load = async () => {
+        if (!isPermitted) {
+            return;
+        }
         const page = await callApi(source.browse, { ...source.key, selector, offset, limit: PAGE });
         list.replaceChildren(...page.rows.map((row) => message(source, row, load)));
         from.textContent = page.rows.length === 0 ? "no messages" : `${offset + 1} to ${offset + page.rows.length}`;
@@ -197,9 +189,16 @@ export function messageList(source) {
         await load();
     });
     search.addEventListener("keydown", (event) => event.key === "Enter" && find.click());
-    find.click();
+    /** Loads the first page once the user is known to have the permission. */
+    const permit = (mayRead) => {
+        const isNew = mayRead && !isPermitted;
+        isPermitted = mayRead;
+        if (isNew) {
+            find.click();
+        }
+    };
     return { root: h("section", {}, h("h2", {}, "Messages"), h("div", { class: "bar" }, search, find, previous, next, from), list),
-        load, selector: () => selector };
+        load, permit, selector: () => selector };
 }
 
 function message(source, row, load) {
@@ -212,12 +211,8 @@ function message(source, row, load) {
     const details = h("details", { class: "message" }, summary);
     details.addEventListener("toggle", () => {
         if (details.open && details.childElementCount === 1) {
-            details.append(h("div", {}, fields(row), body(source, row), row.id ? h("div", { class: "bar administration" },
-                cause && one.queue && origin?.startsWith("queue://") ? action("Send back", async () => {
-                    const done = await callApi("messages/return", one, "POST");
-                    await load();
-                    return `${done.returned} sent back to ${origin}`;
-                }, "main") : null,
+            details.append(h("div", {}, fields(row), body(source, row), row.id ? needs("administer", h("div", { class: "bar" },
+                cause && one.queue && origin?.startsWith("queue://") ? sendBack(one, origin, load) : null,
                 action("Remove…", async () => {
                     if (!await confirmDialog("Remove this message? This cannot be undone.", "Remove")) {
                         return null;
@@ -225,10 +220,22 @@ function message(source, row, load) {
                     const done = await callApi(source.purge, one, "POST");
                     await load();
                     return `${done.purged} removed`;
-                }, "danger")) : null));
+                }, "danger"))) : null));
         }
     });
     return details;
+}
+
+/** The button that returns one dead letter. That is a move, so the user must also administer the original queue. */
+function sendBack(message, origin, load) {
+    const button = action("Send back", async () => {
+        const done = await callApi("messages/return", message, "POST");
+        await load();
+        return `${done.returned} sent back to ${origin}`;
+    }, "main");
+    button.hidden = true;
+    permissionsOn(origin).then((may) => button.hidden = !may.administer, (error) => showStatus(error.message, true));
+    return button;
 }
 
 function fields(row) {

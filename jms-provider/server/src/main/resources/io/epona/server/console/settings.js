@@ -1,4 +1,5 @@
 // The form for the settings of a queue or topic.
+import { permissionsOn } from "./access.js";
 import { action, callApi, field, formDialog, h } from "./page.js";
 
 /** The settings for which an empty value differs from an inherited one. */
@@ -39,7 +40,11 @@ export function settingsButton(destination) {
                 unset: edited.filter((each) => each.read() === null).map((each) => each.key) }, "POST");
             return `${edited.map((each) => each.key).join(", ")} saved`;
         };
+        const fields = [h("div", { class: "fields" }, editors.map((each) => each.root))];
+        if (!(await permissionsOn(destination)).administer) {
+            return formDialog(`Settings of ${destination}. Changing them needs the permission administer.`, "Settings", fields, null);
+        }
         return formDialog(`Settings of ${destination}. An empty field inherits the broker's configuration. Sizes and durations accept units, such as 10MB or 5s.`, "Save",
-            [h("div", { class: "fields" }, editors.map((each) => each.root))], save);
+            fields, save);
     });
 }

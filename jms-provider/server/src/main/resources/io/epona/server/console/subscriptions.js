@@ -1,5 +1,6 @@
 // The list of durable subscriptions, and the page of one of them.
 import { action, age, bytes, callApi, confirmDialog, count, h, link, render, subscriptionLink, table, tile } from "./page.js";
+import { grant, needs, permissionsOn } from "./access.js";
 import { messageList } from "./queue.js";
 import { seek } from "./time.js";
 
@@ -71,7 +72,7 @@ export function subscriptionPage(subject) {
         return `${title} deleted, ${count(done.droppedMessages)} messages discarded`;
     }, "danger");
     const state = h("div");
-    const rest = h("div", {}, h("div", { class: "bar" }, seek(key), purge, deletion), messages.root);
+    const rest = h("div", {}, needs("administer", h("div", { class: "bar" }, seek(key), purge, deletion)), needs("receive", messages.root));
     return { root: h("div", {}, h("h1", {}, title), state, rest), refresh: async () => {
         const [row] = (await callApi("subscriptions", key)).rows;
         rest.hidden = !row;
@@ -79,6 +80,9 @@ export function subscriptionPage(subject) {
             render(state, h("p", {}, "This subscription does not exist."));
             return;
         }
+        const may = await permissionsOn(`topic://${row.topic}`);
+        grant(rest, may);
+        messages.permit(may.receive);
         render(state,
             h("p", {}, "Durable subscription to ", link(`topic://${row.topic}`), ` (${kind(row)})`,
                 row.selector ? [" with the selector ", h("code", {}, row.selector)] : null),

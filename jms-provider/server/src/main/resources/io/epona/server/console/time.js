@@ -1,4 +1,5 @@
 // Message search and trace, delayed messages, schedules, and the start positions of subscriptions.
+import { me, needs, permissionsByDestination } from "./access.js";
 import { action, callApi, bytes, count, h, link, confirmDialog, render, table, time } from "./page.js";
 
 const RESULT_LIMIT = 100;
@@ -29,8 +30,8 @@ export function search() {
         const page = await callApi("messages/find", { ...criteria(which.value.trim()), ...text, limit: RESULT_LIMIT });
         const shown = page.total > RESULT_LIMIT ? `, showing the first ${RESULT_LIMIT}` : "";
         render(found, h("p", { class: "faint" }, `${count(page.total)} found${shown}`), table([
-            { title: "Message", name: true, show: (row) =>
-                h("a", { href: `#/trace/${encodeURIComponent(row.messageId)}` }, row.messageId || "no ID") },
+            { title: "Message", name: true, show: (row) => row.messageId && me?.monitor
+                ? h("a", { href: `#/trace/${encodeURIComponent(row.messageId)}` }, row.messageId) : row.messageId || "no ID" },
             { title: "Destination", name: true, show: (row) => link(row.destination) },
             { title: "Arrived", show: (row) => time(row.cameMs) },
             { title: "State", show: (row) => row.state === "inFlight" ? "in flight" : row.state },
@@ -76,22 +77,24 @@ export function schedules() {
         return `${(await callApi("schedules/create", Object.fromEntries(entries), "POST")).created} created`;
     }, "main");
     const list = h("div");
-    const root = h("div", {}, h("h1", {}, "Schedules"), form(create, ...Object.values(fields)), list);
+    const root = h("div", {}, h("h1", {}, "Schedules"), needs("createSchedule", form(create, ...Object.values(fields))), list);
     return { root, refresh: async () => {
+        const { rows } = await callApi("schedules");
+        const may = await permissionsByDestination(rows.map((row) => row.destination));
         render(list, table([
             { title: "Schedule", name: true, show: (row) => row.name },
             { title: "Cron expression", show: (row) => h("code", {}, row.cron) },
             { title: "Time zone", show: (row) => row.zone },
             { title: "Destination", name: true, show: (row) => link(row.destination) },
             { title: "Next", show: (row) => time(row.nextMs) },
-            { title: "", show: (row) => action("Delete…", async () => {
+            { title: "", show: (row) => !may.get(row.destination).administer ? "" : action("Delete…", async () => {
                 if (!await confirmDialog(`Delete the schedule ${row.name}?`, "Delete")) {
                     return null;
                 }
                 await callApi("schedules/delete", { name: row.name }, "POST");
                 return "deleted";
             }, "danger") },
-        ], (await callApi("schedules")).rows));
+        ], rows));
     } };
 }
 
@@ -108,13 +111,13 @@ export function delayed(queue) {
             { title: "Message", name: true, show: (row) => row.messageId || "no ID" },
             { title: "Due", show: (row) => time(row.dueMs) },
             { title: "Deliveries", number: true, show: (row) => count(row.deliveries) },
-            { title: "", show: (row) => row.messageId ? h("div", { class: "bar" },
+            { title: "", show: (row) => row.messageId ? needs("administer", h("div", { class: "bar" },
                 action("Reschedule…", async () => {
                     const to = await confirmDialog(`Enter the new due time of ${row.messageId}.`, "Reschedule", "+2h, now, or a time");
                     return to ? change(row, "reschedule", { to })() : null;
                 }),
                 action("Cancel…", async () =>
-                    await confirmDialog(`Remove ${row.messageId}? This cannot be undone.`, "Remove") ? change(row, "cancel")() : null, "danger")) : "" },
+                    await confirmDialog(`Remove ${row.messageId}? This cannot be undone.`, "Remove") ? change(row, "cancel")() : null, "danger"))) : "" },
         ], (await callApi("messages/delayed", { queue })).rows));
     };
     return h("section", {}, h("h2", {}, "Delayed messages"),
@@ -134,7 +137,7 @@ export function newSubscription(topic) {
 
 /** The button that moves a durable subscription to another position in its topic's history. */
 export function seek(row) {
-    return action("Seek…", async () => {
+    return needs("administer", action("Seek…", async () => {
         const to = await confirmDialog(`Enter the new position of ${row.subscription}. Its consumers must be closed.`,
             "Seek", "-1h, start, end, a time or a message ID");
         if (!to) {
@@ -142,5 +145,5 @@ export function seek(row) {
         }
         await callApi("subscriptions/seek", { clientId: row.clientId, subscription: row.subscription, to }, "POST");
         return `${row.subscription} moved to ${to}`;
-    });
+    }));
 }

@@ -120,6 +120,8 @@ class HttpsClientCertificateTest {
         String connections = get(alice, "/api/connections", null);
         assertTrue(connections.contains("alice"), connections);
         assertFalse(connections.contains("epona-alias"), connections);
+        assertTrue(get(alice, "/api/me", null).contains("\"user\":\"alice\""));
+        assertTrue(get(alice, "/api/me", "bob").contains("\"user\":\"bob\""));
     }
 
     @Test

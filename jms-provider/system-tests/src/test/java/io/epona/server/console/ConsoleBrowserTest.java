@@ -199,7 +199,7 @@ class ConsoleBrowserTest {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));
             browser.look(WIDE, false);
             browser.open(rig.url() + "#/destination/topic%3A%2F%2Fnews");
-            browser.awaitText("topic://news");
+            browser.awaitText("Durable subscriptions");
             for (String[] field : new String[][] {{"Subscription", "desk"}, {"Start position", "start"}}) {
                 browser.value("document.querySelector('input[aria-label=\"" + field[0] + "\"]').focus()");
                 browser.type(field[1]);

@@ -153,9 +153,7 @@ class ConsoleFormsBrowserTest {
         try (HttpBrokerFixture rig =
                 new HttpBrokerFixture(users).withRights(rights).start()) {
             rig.ask("POST", "/api/destinations/create?destination=queue://orders", "ops");
-            // The browser remembers the credentials of an address.
-            browser.open(rig.url().replace("//", "//ops:" + HttpBrokerFixture.PASSWORD.replace(" ", "%20") + "@")
-                    + "api/broker");
+            browser.signIn(rig.url(), "ops", HttpBrokerFixture.PASSWORD);
             browser.open(rig.url() + "#/users");
             browser.awaitText("<b>a/b</b>\tshop");
             look(browser, "users");
@@ -195,8 +193,7 @@ class ConsoleFormsBrowserTest {
         try (HttpBrokerFixture rig =
                 new HttpBrokerFixture(users).withRights(rights).start()) {
             rig.ask("POST", "/api/destinations/create?destination=queue://orders", "alice");
-            browser.open(rig.url().replace("//", "//alice:" + HttpBrokerFixture.PASSWORD.replace(" ", "%20") + "@")
-                    + "api/broker");
+            browser.signIn(rig.url(), "alice", HttpBrokerFixture.PASSWORD);
             browser.open(rig.url());
             browser.awaitText("Only the destinations that you administer are listed");
             browser.value(click("Open…"));

@@ -139,6 +139,11 @@ final class HeadlessBrowser implements AutoCloseable {
         await("document.readyState === 'complete' && location.href !== 'about:blank'");
     }
 
+    /** Makes the browser remember credentials for a console, in place of any earlier ones. */
+    void signIn(String url, String user, String password) throws IOException, InterruptedException {
+        open(url.replace("//", "//" + user + ":" + password.replace(" ", "%20") + "@") + "api/me?signIn=true");
+    }
+
     /** The value of a JavaScript expression. */
     Object value(String expression) throws IOException, InterruptedException {
         Map<?, ?> answer =

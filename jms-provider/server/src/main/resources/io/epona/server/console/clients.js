@@ -1,0 +1,116 @@
+// The list of connections and consumers, and the page of one connection.
+import { me, needs } from "./access.js";
+import { action, callApi, confirmDialog, count, h, link, render, table, tile, time } from "./page.js";
+
+/** The console's own connections are in-VM. */
+function addressOf(row) {
+    return row.address.startsWith("vm://") ? "in-VM" : row.address;
+}
+
+/** Names a client, with a link to its connection's page for users who may open it. */
+export function clientLink(row) {
+    const name = row.clientId || row.connection;
+    return row.connection && me?.monitor ? h("a", { href: `#/connection/${row.connection}` }, name) : name;
+}
+
+function connectionState(row) {
+    return row.lost ? h("span", { class: "bad" }, "lost") : row.takesData ? "open" : "not reading";
+}
+
+const destinationColumn = { title: "Destination", name: true, show: (row) => link(row.destination) };
+
+const progressColumns = [
+    { title: "Since", show: (row) => time(row.sinceMs) },
+    { title: "Prefetched", number: true, show: (row) => count(row.prefetched) },
+    { title: "Unacknowledged", number: true, show: (row) => count(row.unacknowledged) },
+    { title: "Last acknowledged", show: (row) => time(row.acknowledgedMs) },
+    { title: "State", show: (row) => row.slow ? h("span", { class: "bad" }, "slow") : row.closed ? "closed" : "open" },
+];
+
+export const consumerColumns = [
+    { title: "Client", name: true, show: clientLink },
+    { title: "User", show: (row) => row.user || "–" },
+    { title: "Address", show: addressOf },
+    { title: "Name", name: true, show: (row) => row.name || "–" },
+    ...progressColumns,
+];
+
+function closeButton(row) {
+    return needs("administerBroker", action("Close…", async () => {
+        const text = `Close the connection of ${row.clientId || row.address}? The client cannot resume it, and its application sees a failure.`;
+        if (!await confirmDialog(text, "Close")) {
+            return null;
+        }
+        await callApi("connections/close", { connection: row.connection }, "POST");
+        return "closed";
+    }, "danger"));
+}
+
+export function clients() {
+    const root = h("div");
+    return { root, refresh: async () => {
+        const connections = await callApi("connections");
+        const consumers = await callApi("consumers");
+        const slow = consumers.rows.filter((row) => row.slow);
+        render(root,
+            h("h1", {}, "Clients"),
+            slow.length > 0 ? h("h2", { class: "bad" }, "Slow consumers") : null,
+            slow.length > 0 ? table([destinationColumn, ...consumerColumns], slow) : null,
+            h("h2", {}, "Connections"),
+            needs("administerBroker", h("div", { class: "bar" }, action("Reload users and permissions", async () => {
+                await callApi("reload", {}, "POST");
+                return "users and permissions reloaded";
+            }))),
+            table([
+                { title: "Client", name: true, show: clientLink },
+                { title: "Name", name: true, show: (row) => row.name },
+                { title: "User", show: (row) => row.user || "–" },
+                { title: "Address", show: addressOf },
+                { title: "Since", show: (row) => time(row.sinceMs) },
+                { title: "Sessions", number: true, show: (row) => count(row.sessions) },
+                { title: "Consumers", number: true, show: (row) => count(row.consumers) },
+                { title: "State", show: connectionState },
+                { title: "", show: closeButton },
+            ], connections.rows),
+            h("h2", {}, "Consumers"),
+            table([destinationColumn, ...consumerColumns], consumers.rows.slice(0, 500)));
+    } };
+}
+
+function identification(row) {
+    const entries = { "Connection ID": row.connection, "Client ID": row.clientId, Name: row.name, User: row.user,
+        "Client certificate": row.certificateNames, Address: addressOf(row), Since: time(row.sinceMs), State: connectionState(row),
+        "Protocol version": count(row.protocolVersion) };
+    return h("dl", {}, Object.entries(entries).flatMap(([name, value]) => [h("dt", {}, name), h("dd", {}, value || "–")]));
+}
+
+export function connectionPage(id) {
+    const root = h("div");
+    return { root, refresh: async () => {
+        const { connection: row, rows: consumers } = await callApi("connections/details", { connection: id })
+            .catch((error) => error.status === 404 ? {} : Promise.reject(error));
+        if (!row) {
+            render(root, h("h1", {}, `Connection ${id}`), h("p", {}, "This connection is closed."));
+            return;
+        }
+        render(root,
+            h("h1", {}, `Connection ${row.clientId || row.connection}`),
+            h("div", { class: "bar" }, closeButton(row)),
+            identification(row),
+            h("div", { class: "tiles" },
+                tile("sessions", count(row.sessions)),
+                tile("blocked sessions", count(row.blockedSessions), row.blockedSessions > 0),
+                tile("uncommitted sends", count(row.uncommittedSends)),
+                tile("consumers", count(row.consumers)),
+                tile("unacknowledged", count(consumers.reduce((sum, each) => sum + each.unacknowledged, 0))),
+                tile("temporary destinations", count(row.temporaryDestinations)),
+                tile("reconnects", count(row.reconnects))),
+            h("h2", {}, "Consumers"),
+            table([
+                destinationColumn,
+                { title: "Subscription", name: true, show: (each) => each.subscription || "–" },
+                { title: "Selector", name: true, show: (each) => each.selector ? h("code", {}, each.selector) : "–" },
+                ...progressColumns,
+            ], consumers.slice(0, 500)));
+    } };
+}
