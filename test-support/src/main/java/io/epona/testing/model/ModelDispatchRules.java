@@ -144,7 +144,14 @@ final class ModelDispatchRules {
         }
         // A source that has become exclusive chooses its consumer when nothing is in flight.
         boolean isChoosing = source.exclusivity == ModelQueue.Exclusivity.UNSETTLED && !consumer.held.isEmpty();
-        return source.consumers.size() == 1 && elsewhere.isEmpty() && !isChoosing ? Verdict.MUST : Verdict.MAY;
+        return isUncontested(consumer) && elsewhere.isEmpty() && !isChoosing ? Verdict.MUST : Verdict.MAY;
+    }
+
+    /** Whether it is the only consumer of its source, or the active one of an exclusive source. */
+    private static boolean isUncontested(ModelConsumer consumer) {
+        ModelQueue source = consumer.source;
+        return source.consumers.size() == 1
+                || source.exclusivity == ModelQueue.Exclusivity.ON && source.owner == consumer;
     }
 
     private static boolean isInOtherSession(ModelConsumer holder, ModelConsumer consumer) {
@@ -164,7 +171,8 @@ final class ModelDispatchRules {
             if (isInOtherSession(other.holder, consumer) || isAtOpenConsumer || other.holder == null && isAhead) {
                 return Verdict.NEVER;
             }
-            verdict = Verdict.MAY;
+            // A group is held back for rebalancing only if another consumer could take it.
+            verdict = other.holder == consumer && isUncontested(consumer) ? verdict : Verdict.MAY;
         }
         return verdict;
     }

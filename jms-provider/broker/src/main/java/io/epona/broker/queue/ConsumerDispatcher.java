@@ -114,6 +114,10 @@ final class ConsumerDispatcher {
         }
         if (groups != null) {
             groups.detach(consumer);
+            if (attached.size() == 1) {
+                // It need not settle its messages any more before it gets the next ones of their groups.
+                groups.offerOwnGroups(attached.get(0));
+            }
         }
         chooseExclusiveConsumer();
     }
@@ -134,6 +138,11 @@ final class ConsumerDispatcher {
 
     boolean isStandby(QueueConsumer consumer) {
         return isExclusive && consumer != exclusiveConsumer;
+    }
+
+    /** Whether groups can move between consumers. If not, holding a group back would only reorder the messages. */
+    boolean hasCompetingConsumers() {
+        return !isExclusive && attached.size() > 1;
     }
 
     void setExclusive(boolean isNowExclusive) {

@@ -125,7 +125,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             return next;
         }
         QueueConsumer owner = owners.get(owner(row));
-        boolean isReady = owner != null && !owner.isSelective() && owner.canAccept();
+        boolean isReady = owner != null && !owner.isSelective() && owner.canAccept() && !line.isStandby(owner);
         if (table.get(row, COUNTS) == 0) {
             boolean isStill = isReady && Math.abs(assignedEpoch(row)) == epoch && owner.priority() >= next.priority();
             return isStill ? owner : next;
@@ -140,7 +140,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     }
 
     /**
-     * Whether a consumer may receive more of an active group. If another consumer has attached since the group was
+     * Whether a consumer may receive more of an active group. If a competing consumer has attached since the group was
      * assigned, the owner must first settle its messages so that the group can move, unless its transaction needs more
      * messages before it can commit.
      */
@@ -150,7 +150,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
                 && owner(row) != NOBODY
                 && !consumer.takesGroupsSingly();
         boolean isCurrent = assignedEpoch(row) == CLOSED || Math.abs(assignedEpoch(row)) == epoch;
-        return isIts && (isCurrent || !consumer.maySettleFirst());
+        return isIts && (isCurrent || !consumer.maySettleFirst() || !line.hasCompetingConsumers());
     }
 
     /** Assigns a message's group to the consumer that is about to receive it. The message is locked next. */
@@ -411,7 +411,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     }
 
     /** Whether a ready message may have been skipped. If not, there is nothing to offer. */
-    boolean hasSkipped() {
+    private boolean hasSkipped() {
         for (QueuePriorityLane lane : lanes) {
             if (lane != null && lane.hasSkipped()) {
                 return true;
@@ -420,8 +420,15 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         return line.hasSelective();
     }
 
-    /** Called when the consumer that holds this message cannot settle it until it receives more. */
-    void onStarved(QueueEntryChunk chunk, int index) {
+    /** Called when a consumer may continue with its groups without settling its messages first. */
+    void offerOwnGroups(QueueConsumer consumer) {
+        // The consumer may have millions in flight, and report starvation every time it waits.
+        if (hasSkipped()) {
+            consumer.forEachInFlight(this::offerGroupOf);
+        }
+    }
+
+    private void offerGroupOf(QueueEntryChunk chunk, int index) {
         long key = MessageGroupKey.key(chunk.group(index));
         if (key != MessageGroupKey.NONE && offer(key)) {
             onWork.run();

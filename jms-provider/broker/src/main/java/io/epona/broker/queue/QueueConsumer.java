@@ -233,9 +233,8 @@ public final class QueueConsumer {
     /** Called when the application waits for another message before settling the ones that it holds. */
     public void onStarved() {
         isStarved = true;
-        // The consumer may have millions in flight, and report starvation every time it waits.
-        if (queue.dispatcher().groups() != null && queue.dispatcher().groups().hasSkipped()) {
-            inFlight.forEach(queue.dispatcher().groups()::onStarved);
+        if (queue.dispatcher().groups() != null) {
+            queue.dispatcher().groups().offerOwnGroups(this);
         }
     }
 

@@ -192,6 +192,38 @@ class GroupedQueueTest {
     }
 
     @Test
+    void shouldKeepTheOrderOfAnExclusiveConsumerWhenAStandbyJoins() {
+        queue.setExclusive(true);
+        Reader active = new Reader(10);
+        active.consumer.configureGroups(false, true);
+        add(1);
+        dispatch(0);
+        new Reader(10);
+        add(1, 2);
+
+        dispatch(0);
+
+        assertEquals(List.of(1L, 2L, 3L), active.numbers());
+    }
+
+    @Test
+    void shouldStopHoldingAGroupBackWhenTheConsumerThatJoinedHasLeft() {
+        Reader first = new Reader(10);
+        first.consumer.configureGroups(false, true);
+        add(1);
+        dispatch(0);
+        Reader second = new Reader(10);
+        add(1);
+        dispatch(0);
+        queue.detach(second.consumer);
+        add(2, 1);
+
+        dispatch(0);
+
+        assertEquals(List.of(1L, 2L, 3L, 4L), first.numbers());
+    }
+
+    @Test
     void shouldNotWithholdMessagesThatATransactionNeedsToFinish() {
         Reader first = new Reader(2);
         first.consumer.configureGroups(false, true);
