@@ -235,8 +235,6 @@ public final class DestinationTopologyModel {
         }
         if (arrival.message.isPersistent()) {
             ModelDestinationPolicy policy = policy(address);
-            arrival.isLogged = policy.number("retentionMs") + policy.number("retentionBytes") > 0
-                    || added.stream().anyMatch(copy -> copy.source.isDurable());
             destination.history.add(arrival);
             destination.applyRetentionBytes(policy.number("retentionBytes"));
         }

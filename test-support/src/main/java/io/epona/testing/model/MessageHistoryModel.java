@@ -26,11 +26,6 @@ public final class MessageHistoryModel {
                 .toList();
     }
 
-    /** Whether the log has had every message since a time. Of a topic, it need not store those that nobody keeps. */
-    public boolean wasLogged(ModelDestinationName address, long fromMs) {
-        return since(address, fromMs).stream().allMatch(arrival -> arrival.isLogged);
-    }
-
     /** Whether the order of all arrivals since a time is known. */
     public boolean isOrderKnown(ModelDestinationName address, long fromMs) {
         return since(address, fromMs).stream().noneMatch(arrival -> arrival.isOrderUnknown);

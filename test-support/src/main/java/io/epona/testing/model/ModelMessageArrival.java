@@ -21,8 +21,6 @@ final class ModelMessageArrival {
     boolean isMarkOptional;
 
     boolean isCancelled;
-    /** Whether the log must have it; else it may. */
-    boolean isLogged;
     /** The broker added it together with others, and it left before a browser could see their order. */
     boolean isOrderUnknown;
 

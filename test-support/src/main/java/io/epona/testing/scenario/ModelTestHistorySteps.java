@@ -26,10 +26,13 @@ final class ModelTestHistorySteps {
     private static boolean isReadable(ModelTestRunContext run, ModelDestinationName source, long fromMs) {
         MessageHistoryModel history = run.model.history();
         return !source.isPattern()
-                && history.wasLogged(source, fromMs)
                 && history.isOrderKnown(source, fromMs)
-                && history.messages(source).size() < MAX_HISTORY
-                && (!source.isTopic() || history.hasRetention(source));
+                && history.messages(source).size() < MAX_HISTORY;
+    }
+
+    /** Unlike a replay, a subscription can read a topic only while that has retention. */
+    private static boolean isSeekable(ModelTestRunContext run, ModelDestinationName topic, long fromMs) {
+        return isReadable(run, topic, fromMs) && run.model.history().hasRetention(topic) && isCountable(run, topic);
     }
 
     /** Whether the request took effect; it must have, if all of the history is retained. */
@@ -100,8 +103,7 @@ final class ModelTestHistorySteps {
         ModelQueue subscription = ModelTestConsumerSteps.durableSubscription(
                 run,
                 source -> isWanted.test(source.address())
-                        && (fromMs == ModelConsumerSpec.NOW
-                                || isReadable(run, source.address(), fromMs) && isCountable(run, source.address())));
+                        && (fromMs == ModelConsumerSpec.NOW || isSeekable(run, source.address(), fromMs)));
         if (subscription == null) {
             return;
         }
@@ -137,7 +139,7 @@ final class ModelTestHistorySteps {
     }
 
     static boolean canSubscribe(ModelTestRunContext run, ModelDestinationName address, long fromMs) {
-        return address.isTopic() && isReadable(run, address, fromMs) && isCountable(run, address);
+        return address.isTopic() && isSeekable(run, address, fromMs);
     }
 
     static void subscribe(ModelTestRunContext run, ModelConsumerSpec spec) {

@@ -106,6 +106,7 @@ final class DestinationDeleter {
         }
         state.history().onDeleted(false, topic.name(), state.publisher().takeNumber());
         state.destinations().deleteTopic(topic);
+        state.history().gaps().onDeleted(topic.name());
         deliveries.statistics().forgetTopic(topic.name());
         return count;
     }

@@ -202,6 +202,7 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
         }
         // Sequence 0 stands for an unknown producer.
         long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(wanted.fromMs()));
+        MessageHistoryReader.requireComplete(dependencies.state().history(), source(wanted), after);
         MessageHistoryReader history = open(wanted, selector, after);
         DuplicateSendDetector producers = dependencies.state().producers();
         long replay = dependencies.state().publisher().takeNumber();
@@ -241,12 +242,16 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
 
     private MessageHistoryReader open(ReplayParameters wanted, MessageSelector selector, long after)
             throws RequestRejectedException {
-        SendDestination source = dependencies
+        SendDestination source = source(wanted);
+        MessageHistoryReader.requireRetained(dependencies.state().history(), source, after);
+        return new MessageHistoryReader(log, dependencies.state().history(), source, selector, after);
+    }
+
+    private SendDestination source(ReplayParameters wanted) throws RequestRejectedException {
+        return dependencies
                 .state()
                 .destinations()
                 .target(wanted.source().name(), isOfQueue(wanted), DestinationAuthorizer.BROKER);
-        MessageHistoryReader.requireComplete(dependencies.state().history(), source, after);
-        return new MessageHistoryReader(log, dependencies.state().history(), source, selector, after);
     }
 
     private static boolean isOfQueue(ReplayParameters wanted) {

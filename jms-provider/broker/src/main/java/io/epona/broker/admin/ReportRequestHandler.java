@@ -86,6 +86,7 @@ public final class ReportRequestHandler implements ClientRequestHandler {
         byName.put("scheduleMessage", new ScheduleMessageReport(state.schedules()));
         byName.put("delayedMessages", new DelayedMessageReport(state.destinations(), deliveries));
         byName.put("pastMessages", new MessageHistoryReport(state.publisher(), log, state.history(), isDurable));
+        byName.put("historyStart", new HistoryStartReport(state.destinations(), state.history()));
         byName.put(
                 "messageTrace",
                 new MessageTraceReport(state.destinations(), deliveries, log, state.history(), isDurable));

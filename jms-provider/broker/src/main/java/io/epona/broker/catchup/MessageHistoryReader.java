@@ -69,7 +69,17 @@ public final class MessageHistoryReader {
     /** Rejects a start position from which the history is incomplete, and reports the oldest valid time. */
     public static void requireComplete(MessageHistoryMetadata history, SendDestination source, long after)
             throws RequestRejectedException {
-        long complete = history.completeAfter(source.number());
+        require(history, source, after, history.oldestStart(source));
+    }
+
+    /** Like {@link #requireComplete}, to continue in a range that was complete: messages since then do not matter. */
+    public static void requireRetained(MessageHistoryMetadata history, SendDestination source, long after)
+            throws RequestRejectedException {
+        require(history, source, after, history.completeAfter(source.number()));
+    }
+
+    private static void require(MessageHistoryMetadata history, SendDestination source, long after, long complete)
+            throws RequestRejectedException {
         if (start(history, source, after) < complete) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,

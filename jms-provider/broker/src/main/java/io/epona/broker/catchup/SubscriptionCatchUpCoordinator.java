@@ -155,7 +155,7 @@ public final class SubscriptionCatchUpCoordinator {
         }
         SendDestination target = state.destinations().targets().of(topic);
         if (from == Beginning.OLDEST) {
-            return Math.max(after, state.history().completeAfter(target.number()));
+            return Math.max(after, state.history().oldestStart(target));
         }
         MessageHistoryReader.requireComplete(state.history(), target, after);
         return after;

@@ -6,6 +6,7 @@ import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.history.HistoryGaps;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageGroupKey;
@@ -46,6 +47,7 @@ public final class SentMessageRouter {
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
     private final JournalReferenceCounts references;
+    private final HistoryGaps gaps;
     private final boolean isJournalDurable;
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
@@ -67,8 +69,10 @@ public final class SentMessageRouter {
             JournalEffectWriter effects,
             InMemoryMessageStore memory,
             JournalReferenceCounts references,
+            HistoryGaps gaps,
             boolean isJournalDurable,
             EpochClock clock) {
+        this.gaps = gaps;
         this.destinations = destinations;
         this.references = references;
         this.effects = effects;
@@ -209,7 +213,14 @@ public final class SentMessageRouter {
             boolean endsGroup) {
         onPublished(target, 1);
         List<MessageQueue> queues = target.selected(message, sender, selected);
-        boolean isRetained = target.isRetained();
+        // A subscription that is catching up reads its messages from the journal, even if the retention has ended.
+        boolean isRetained = target.isRetained() || target.hasCatchUpSubscription();
+        if (!isRetained && !target.isQueue() && target.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
+            read(message);
+            if (encoded.isPersistent()) {
+                gaps.onNotJournaled(target, takeNumber(), endsGroup);
+            }
+        }
         return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
     }
 

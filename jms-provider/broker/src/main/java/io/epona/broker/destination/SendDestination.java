@@ -81,6 +81,11 @@ public final class SendDestination {
         return isRetained;
     }
 
+    /** Whether a subscription gets this topic's messages from history, and not yet live. */
+    public boolean hasCatchUpSubscription() {
+        return topic != null && topic.hasWithheld();
+    }
+
     void setRetained(boolean isNowRetained) {
         isRetained = isNowRetained;
     }

@@ -29,6 +29,7 @@ public final class Topic {
     private final List<Topic> matching = new ArrayList<>();
 
     private long publishedCount;
+    private int withheldCount;
 
     Topic(int number, String name) {
         this.number = number;
@@ -88,12 +89,21 @@ public final class Topic {
     public SubscriptionFilter withhold(MessageQueue subscription) {
         SubscriptionFilter admission = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
         admissions.put(subscription, SubscriptionFilter.LATER);
+        withheldCount += admission == SubscriptionFilter.LATER ? 0 : 1;
         return admission;
+    }
+
+    boolean hasWithheld() {
+        return withheldCount > 0;
+    }
+
+    private void removeAdmission(MessageQueue subscription) {
+        withheldCount -= admissions.remove(subscription) == SubscriptionFilter.LATER ? 1 : 0;
     }
 
     /** Resumes routing live messages to a subscription. */
     public void admit(MessageQueue subscription, SubscriptionFilter admission) {
-        admissions.remove(subscription);
+        removeAdmission(subscription);
         if (!admission.isAll()) {
             admissions.put(subscription, admission);
         }
@@ -107,7 +117,7 @@ public final class Topic {
 
     private void detach(MessageQueue subscription) {
         subscriptions.remove(subscription);
-        admissions.remove(subscription);
+        removeAdmission(subscription);
     }
 
     /** Whether this wildcard and another may match the same name. */

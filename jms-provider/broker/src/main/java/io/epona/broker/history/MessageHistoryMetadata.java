@@ -1,5 +1,6 @@
 package io.epona.broker.history;
 
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
@@ -42,6 +43,7 @@ public final class MessageHistoryMetadata implements JournaledState {
     /** Keyed by transaction number, which gives the transaction's start time. */
     private final TreeMap<Long, CommittedLargeTransaction> commits = new TreeMap<>();
 
+    private final HistoryGaps gaps;
     private final HistoryArchive archive;
     private final HistoryArchiveRecovery archiveRecovery;
 
@@ -67,7 +69,9 @@ public final class MessageHistoryMetadata implements JournaledState {
      * @param lastNumber supplies the highest message number assigned so far
      * @param isDurable whether there is a journal on disk; without one there is no history
      */
-    public MessageHistoryMetadata(JournalEffectWriter effects, LongSupplier lastNumber, boolean isDurable) {
+    public MessageHistoryMetadata(
+            JournalEffectWriter effects, HistoryGaps gaps, LongSupplier lastNumber, boolean isDurable) {
+        this.gaps = gaps;
         this.effects = effects;
         this.lastNumber = lastNumber;
         this.isDurable = isDurable;
@@ -80,6 +84,10 @@ public final class MessageHistoryMetadata implements JournaledState {
         segments = new SegmentMessageNumberRanges(journal, lastNumber);
         dueTimes.open(journal.appendPosition());
         archive.open();
+    }
+
+    public HistoryGaps gaps() {
+        return gaps;
     }
 
     public HistoryArchive archive() {
@@ -162,7 +170,12 @@ public final class MessageHistoryMetadata implements JournaledState {
         return commits.get(transaction);
     }
 
-    /** The message number after which the journal has every message of this destination. */
+    /** The lowest message number after which a reader may start, and get every message of this destination. */
+    public long oldestStart(SendDestination destination) {
+        return Math.max(completeAfter(destination.number()), gaps.lastMissing(destination));
+    }
+
+    /** The message number after which the journal still has every message of this destination that it once had. */
     public long completeAfter(int destination) {
         RetainedDestination retained = archive.find(destination);
         if (retained == null) {

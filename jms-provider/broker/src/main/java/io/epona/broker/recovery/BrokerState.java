@@ -7,6 +7,7 @@ import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
+import io.epona.broker.history.HistoryGaps;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
@@ -62,15 +63,18 @@ public record BrokerState(
                 policies,
                 targets,
                 isAutoCreated);
+        DuplicateSendDetector producers =
+                new DuplicateSendDetector(settings.transactions().producerRetentionMs(), settings.rejectionLimit());
+        HistoryGaps gaps = new HistoryGaps(producers, effects);
         SentMessageRouter publisher =
-                new SentMessageRouter(destinations, effects, memory, references, settings.isDurable(), clock);
+                new SentMessageRouter(destinations, effects, memory, references, gaps, settings.isDurable(), clock);
         MessageHistoryMetadata history =
-                new MessageHistoryMetadata(effects, publisher::lastNumber, settings.isDurable());
+                new MessageHistoryMetadata(effects, gaps, publisher::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
                 new MessageStorage(
                         effects, references, memory, new PendingCorruptionReports(), new RelocationOrigins()),
-                new DuplicateSendDetector(settings.transactions().producerRetentionMs(), settings.rejectionLimit()),
+                producers,
                 destinations,
                 publisher,
                 large,

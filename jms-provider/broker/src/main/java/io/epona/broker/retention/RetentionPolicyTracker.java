@@ -42,6 +42,10 @@ final class RetentionPolicyTracker {
         this.policies = policies;
         this.history = state.history();
         this.archive = history.archive();
+        long lastNumber = state.publisher().lastNumber();
+        destinations
+                .topics()
+                .forEach(topic -> state.publisher().resumeAfter(history.gaps().recover(topic.name(), lastNumber)));
         seenDestination = destinations.lastNumber();
         seenMessage = state.publisher().lastNumber();
     }
@@ -92,6 +96,9 @@ final class RetentionPolicyTracker {
         }
         String name = isQueue ? queue.name() : topic.name();
         Retention retention = policies.retention(name, !isQueue);
+        if (!isQueue && retention.isAny()) {
+            history.gaps().onRetained(name);
+        }
         RetainedDestination retained = archive.find(number);
         if (retained == null && retention.isAny()) {
             long lost = Math.max(history.completeAfter(number), passedUpTo);

@@ -248,6 +248,12 @@ public final class JournalEffectWriter {
         commitAsOwnGroup();
     }
 
+    /** Like {@link #producerAdvanced(long, long)}, also within a transaction, where it does not end the group. */
+    public void producerAdvanced(long producerId, long sequence, boolean endsGroup) {
+        producers.advanced(producerId, sequence);
+        commit(endsGroup);
+    }
+
     /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
     public void messagesIndexed(int queue, int priority, QueueEntryChunk chunk) {
         packed.pack(chunk);

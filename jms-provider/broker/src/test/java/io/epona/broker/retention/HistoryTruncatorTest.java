@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.history.HistoryArchive;
+import io.epona.broker.history.HistoryGaps;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.settings.Retention;
+import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.SimulatedJournal;
@@ -26,7 +28,9 @@ class HistoryTruncatorTest {
 
     private final SimulatedJournal journal = new SimulatedJournal(new Random(1), () -> 0);
     private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
-    private final HistoryArchive archive = new MessageHistoryMetadata(effects, () -> 0, true).archive();
+    private final HistoryArchive archive = new MessageHistoryMetadata(
+                    effects, new HistoryGaps(new DuplicateSendDetector(0, 0), effects), () -> 0, true)
+            .archive();
 
     @BeforeEach
     void open() {

@@ -412,6 +412,8 @@ final class WireAdmin implements ModelTestAdminDriver {
                 uri,
                 "browsableQueue",
                 destination.name(),
+                "historyStart",
+                uri,
                 "pastMessages",
                 (destination.isPattern() ? "*" : uri) + " 0 0 " + ModelSelector.RED.text(),
                 "messageTrace",

@@ -1,8 +1,14 @@
 package io.epona.server.message;
 
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.shell.DestinationUriParser;
+import jakarta.jms.JMSException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Builds the argument of the report {@code pastMessages}, which searches the message history. */
 public final class HistorySearchArgument {
@@ -26,6 +32,28 @@ public final class HistorySearchArgument {
         }
         String word = destination.contains(" ") ? '"' + destination.replace("\"", "\"\"") + '"' : destination;
         return word + " " + time(from, now) + " " + time(to, now) + " " + selector;
+    }
+
+    /**
+     * Returns the time from which the destination's history is complete, if a search from {@code from} begins before it.
+     * Empty for {@code *}, and for a broker that cannot tell.
+     */
+    public static Optional<Instant> gapUntil(EponaAdmin admin, String destination, String from, Instant now)
+            throws JMSException {
+        List<Long> startsMs = new ArrayList<>();
+        try {
+            if (!destination.equals("*")) {
+                admin.forEachRow("historyStart", destination, row -> startsMs.add((Long) row.get("completeFromMs")));
+            }
+        } catch (JMSException e) {
+            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+        }
+        return startsMs.stream()
+                .filter(startMs -> startMs > time(from, now))
+                .map(Instant::ofEpochMilli)
+                .findAny();
     }
 
     private static long time(String text, Instant now) {

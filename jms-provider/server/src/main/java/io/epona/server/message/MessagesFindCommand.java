@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Searches a broker's journal for messages. */
 @Command(
@@ -32,6 +34,9 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
 final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
     private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
+
+    @Spec
+    private CommandSpec spec;
 
     @Parameters(
             paramLabel = "DESTINATION",
@@ -88,6 +93,12 @@ final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
                             "state",
                             "bytes")
                     .print(admin, options);
+            HistorySearchArgument.gapUntil(
+                            admin, destination, from, InstantSource.system().instant())
+                    .ifPresent(start -> spec.commandLine()
+                            .getErr()
+                            .println("history is incomplete, earlier messages may be missing: destination="
+                                    + destination + " completeFrom=" + start));
         }
         return CliExitCode.OK;
     }

@@ -1,0 +1,55 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.report.Report;
+import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.PermissionScope;
+import java.util.List;
+
+/** Reports from when a destination's history is complete. There is no row if it is unknown, a wildcard, or not visible. */
+final class HistoryStartReport implements Report {
+    private static final long MICROS_PER_MS = 1_000;
+
+    private final DestinationRegistry destinations;
+    private final MessageHistoryMetadata history;
+
+    HistoryStartReport(DestinationRegistry destinations, MessageHistoryMetadata history) {
+        this.destinations = destinations;
+        this.history = history;
+    }
+
+    @Override
+    public List<String> columns() {
+        return List.of("destination", "completeFromMs");
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+        PermissionScope scope = Report.scope(about);
+        SendDestination destination = page.shows(scope) ? find(scope) : null;
+        if (destination != null) {
+            page.add(scope.toString(), (history.oldestStart(destination) + MICROS_PER_MS - 1) / MICROS_PER_MS);
+        }
+    }
+
+    private SendDestination find(PermissionScope scope) {
+        if (scope.kind() == PermissionScope.Kind.QUEUE) {
+            MessageQueue queue = destinations.findQueue(scope.name());
+            return queue == null ? null : destinations.targets().of(queue);
+        }
+        Topic topic = destinations.findTopic(scope.name());
+        return topic == null || topic.isPattern()
+                ? null
+                : destinations.targets().of(topic);
+    }
+}

@@ -1,0 +1,102 @@
+package io.epona.broker.history;
+
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.broker.store.JournalEffectWriter;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Knows the last persistent message of each topic that the journal never got, because the topic had no retention and no
+ * durable subscription took it. The history is incomplete up to there. Event loop only.
+ *
+ * <p>The gap is journaled as the sequence of an internal producer, and only twice: as <em>open</em> with the first such
+ * message, and as <em>closed</em> when the topic gets retention. After a restart an open gap therefore reaches up to the
+ * restart. The sequence is twice the message number, plus 1 if the gap is closed. The producer id derives from the name, so it
+ * stays valid across an export and import.
+ */
+public final class HistoryGaps {
+    private static final long FIRST_PRODUCER = Long.MIN_VALUE + (1L << 56);
+    private static final long FNV_OFFSET = 0xcbf29ce484222325L;
+    private static final long FNV_PRIME = 0x100000001b3L;
+    private static final long CLOSED = 1;
+
+    private final DuplicateSendDetector producers;
+    private final JournalEffectWriter effects;
+
+    public HistoryGaps(DuplicateSendDetector producers, JournalEffectWriter effects) {
+        this.producers = producers;
+        this.effects = effects;
+    }
+
+    private static long producerOf(byte[] topic) {
+        long hash = FNV_OFFSET;
+        for (byte each : topic) {
+            hash = (hash ^ each & 0xFF) * FNV_PRIME;
+        }
+        return FIRST_PRODUCER + (hash >>> Byte.SIZE);
+    }
+
+    private static long producerOf(String topic) {
+        return producerOf(topic.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private boolean isOpen(long producer) {
+        long sequence = producers.lastSequence(producer);
+        return sequence != 0 && (sequence & CLOSED) == 0;
+    }
+
+    /** The number of the last message that is missing from a destination's history, or 0. */
+    public long lastMissing(SendDestination destination) {
+        return destination.isQueue() ? 0 : producers.lastSequence(producerOf(destination.name())) / 2;
+    }
+
+    /**
+     * Notes that a persistent message to a topic is not journaled.
+     *
+     * @param endsGroup false within a transaction
+     */
+    public void onNotJournaled(SendDestination topic, long number, boolean endsGroup) {
+        long producer = producerOf(topic.name());
+        if (isOpen(producer)) {
+            producers.advance(producer, 2 * number);
+        } else {
+            record(producer, 2 * number, endsGroup);
+        }
+    }
+
+    /** Notes that all further messages of a topic are journaled. */
+    public void onRetained(String topic) {
+        long producer = producerOf(topic);
+        if (isOpen(producer)) {
+            record(producer, producers.lastSequence(producer) | CLOSED, true);
+        }
+    }
+
+    private void record(long producer, long sequence, boolean endsGroup) {
+        effects.producerAdvanced(producer, sequence, endsGroup);
+        producers.advance(producer, sequence, effects.lastPosition());
+        producers.adopt(producer);
+    }
+
+    /** Forgets the gap of a topic that has been deleted. */
+    public void onDeleted(String topic) {
+        if (producers.forget(producerOf(topic))) {
+            effects.producerForgotten(producerOf(topic));
+        }
+    }
+
+    /**
+     * Called for each topic after recovery.
+     *
+     * @param lastNumber the highest message number so far
+     * @return the number of its last missing message, which later messages must exceed
+     */
+    public long recover(String topic, long lastNumber) {
+        long producer = producerOf(topic);
+        producers.adopt(producer);
+        if (isOpen(producer)) {
+            producers.advance(producer, 2 * lastNumber);
+        }
+        return producers.lastSequence(producer) / 2;
+    }
+}
