@@ -37,6 +37,7 @@ final class DestinationDeleter {
         long count = empty(queue);
         state.history().onDeleted(true, queue.name(), state.publisher().takeNumber());
         state.destinations().deleteQueue(queue);
+        state.history().gaps().onDeleted(true, queue.name());
         return count;
     }
 
@@ -106,7 +107,7 @@ final class DestinationDeleter {
         }
         state.history().onDeleted(false, topic.name(), state.publisher().takeNumber());
         state.destinations().deleteTopic(topic);
-        state.history().gaps().onDeleted(topic.name());
+        state.history().gaps().onDeleted(false, topic.name());
         deliveries.statistics().forgetTopic(topic.name());
         return count;
     }

@@ -7,7 +7,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Knows the last persistent message of each topic that the journal never got, because the topic had no retention and no
- * durable subscription took it. The history is incomplete up to there. Event loop only.
+ * durable subscription took it. The history is incomplete up to there. An export also uses this for the messages that a
+ * destination no longer retained, of which an imported journal has no other trace. Event loop only.
  *
  * <p>The gap is journaled as the sequence of an internal producer, and only twice: as <em>open</em> with the first such
  * message, and as <em>closed</em> when the topic gets retention. After a restart an open gap therefore reaches up to the
@@ -15,7 +16,8 @@ import java.nio.charset.StandardCharsets;
  * stays valid across an export and import.
  */
 public final class HistoryGaps {
-    private static final long FIRST_PRODUCER = Long.MIN_VALUE + (1L << 56);
+    private static final long PRODUCER_RANGE = 1L << 56;
+    private static final long FIRST_PRODUCER = Long.MIN_VALUE + PRODUCER_RANGE;
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long CLOSED = 1;
@@ -28,16 +30,16 @@ public final class HistoryGaps {
         this.effects = effects;
     }
 
-    private static long producerOf(byte[] topic) {
+    private static long producerOf(boolean isQueue, byte[] name) {
         long hash = FNV_OFFSET;
-        for (byte each : topic) {
+        for (byte each : name) {
             hash = (hash ^ each & 0xFF) * FNV_PRIME;
         }
-        return FIRST_PRODUCER + (hash >>> Byte.SIZE);
+        return FIRST_PRODUCER + (isQueue ? PRODUCER_RANGE : 0) + (hash >>> Byte.SIZE);
     }
 
-    private static long producerOf(String topic) {
-        return producerOf(topic.getBytes(StandardCharsets.UTF_8));
+    private static long producerOf(boolean isQueue, String name) {
+        return producerOf(isQueue, name.getBytes(StandardCharsets.UTF_8));
     }
 
     private boolean isOpen(long producer) {
@@ -47,7 +49,7 @@ public final class HistoryGaps {
 
     /** The number of the last message that is missing from a destination's history, or 0. */
     public long lastMissing(SendDestination destination) {
-        return destination.isQueue() ? 0 : producers.lastSequence(producerOf(destination.name())) / 2;
+        return producers.lastSequence(producerOf(destination.isQueue(), destination.name())) / 2;
     }
 
     /**
@@ -56,7 +58,7 @@ public final class HistoryGaps {
      * @param endsGroup false within a transaction
      */
     public void onNotJournaled(SendDestination topic, long number, boolean endsGroup) {
-        long producer = producerOf(topic.name());
+        long producer = producerOf(false, topic.name());
         if (isOpen(producer)) {
             producers.advance(producer, 2 * number);
         } else {
@@ -66,7 +68,7 @@ public final class HistoryGaps {
 
     /** Notes that all further messages of a topic are journaled. */
     public void onRetained(String topic) {
-        long producer = producerOf(topic);
+        long producer = producerOf(false, topic);
         if (isOpen(producer)) {
             record(producer, producers.lastSequence(producer) | CLOSED, true);
         }
@@ -78,21 +80,29 @@ public final class HistoryGaps {
         producers.adopt(producer);
     }
 
-    /** Forgets the gap of a topic that has been deleted. */
-    public void onDeleted(String topic) {
-        if (producers.forget(producerOf(topic))) {
-            effects.producerForgotten(producerOf(topic));
+    /** For an export: notes, without journaling it, that the history has nothing up to the destination's start. */
+    public void noteTruncation(RetainedDestination destination) {
+        long producer = producerOf(destination.isQueue(), destination.name());
+        if (destination.start() > 0) {
+            producers.advance(producer, 2 * destination.start() + (isOpen(producer) ? 0 : CLOSED));
+        }
+    }
+
+    /** Forgets the gap of a destination that has been deleted. */
+    public void onDeleted(boolean isQueue, String name) {
+        if (producers.forget(producerOf(isQueue, name))) {
+            effects.producerForgotten(producerOf(isQueue, name));
         }
     }
 
     /**
-     * Called for each topic after recovery.
+     * Called for each queue and topic after recovery.
      *
      * @param lastNumber the highest message number so far
      * @return the number of its last missing message, which later messages must exceed
      */
-    public long recover(String topic, long lastNumber) {
-        long producer = producerOf(topic);
+    public long recover(boolean isQueue, String name, long lastNumber) {
+        long producer = producerOf(isQueue, name);
         producers.adopt(producer);
         if (isOpen(producer)) {
             producers.advance(producer, 2 * lastNumber);

@@ -42,12 +42,14 @@ final class RetentionPolicyTracker {
         this.policies = policies;
         this.history = state.history();
         this.archive = history.archive();
-        long lastNumber = state.publisher().lastNumber();
-        destinations
-                .topics()
-                .forEach(topic -> state.publisher().resumeAfter(history.gaps().recover(topic.name(), lastNumber)));
+        destinations.queues().forEach(queue -> recoverGap(true, queue.name()));
+        destinations.topics().forEach(topic -> recoverGap(false, topic.name()));
         seenDestination = destinations.lastNumber();
         seenMessage = state.publisher().lastNumber();
+    }
+
+    private void recoverGap(boolean isQueue, String name) {
+        state.publisher().resumeAfter(history.gaps().recover(isQueue, name, state.publisher().lastNumber()));
     }
 
     /**

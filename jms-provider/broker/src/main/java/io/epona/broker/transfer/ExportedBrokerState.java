@@ -63,6 +63,7 @@ public final class ExportedBrokerState {
         for (XaOutcomeTable.XaOutcomeEntry entry : state.branches().outcomes().recorded()) {
             outcomes.add(new ExportedXaOutcome(entry.xid(), entry.outcome(), entry.completedMs()));
         }
+        state.history().archive().all().forEach(state.history().gaps()::noteTruncation);
         Set<Long> ids = new TreeSet<>(state.producers().producerIds());
         // These are exported by name, because an import assigns new numbers.
         state.schedules().all().forEach(schedule -> ids.remove(schedule.number()));

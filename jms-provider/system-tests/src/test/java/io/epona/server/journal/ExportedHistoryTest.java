@@ -3,6 +3,9 @@ package io.epona.server.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import jakarta.jms.JMSException;
+import java.util.Map;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -76,6 +79,31 @@ class ExportedHistoryTest {
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
             JMSConsumer reader = context.createSharedDurableConsumer(context.createTopic("news"), "reader");
             assertEquals("unread", reader.receiveBody(String.class, TIMEOUT_MS));
+        }
+    }
+
+    @Test
+    void shouldRejectAReplayFromBeforeTheExportedHistory() throws Exception {
+        Path source = directory.resolve("source");
+        Path target = directory.resolve("target");
+        try (EponaBroker broker = start(source);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri());
+                JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            long deadlineNs = System.nanoTime() + DEADLINE_NS;
+            while (Files.exists(new JournalFiles(source).segment())) {
+                assertTrue(System.nanoTime() < deadlineNs, "the first segment is not dropped");
+                sendAndConsume(context, "busy", "x".repeat(SEGMENT_LENGTH / 4));
+            }
+            admin.setQueueProperties("busy", false, Map.of("retentionMs", "1d"));
+        }
+
+        CliRun export = CliRun.run("", "journal", "export", source.toString());
+        CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString());
+
+        try (EponaBroker broker = start(target);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            JMSException e = assertThrows(JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
+            assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
         }
     }
 
