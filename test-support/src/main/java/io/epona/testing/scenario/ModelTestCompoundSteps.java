@@ -14,6 +14,8 @@ import java.util.TreeMap;
 /** Random sequences of steps about one destination. Independent operations would seldom get that far. */
 final class ModelTestCompoundSteps {
     private static final ModelDestinationName ARCHIVE = ModelDestinationName.topic("archive");
+    private static final ModelDestinationName EXCLUSIVE = ModelDestinationName.queue("exclusive");
+    private static final int MAX_STANDBYS = 3;
     private static final int MAX_SOURCES = 30;
     private static final int MAX_ARCHIVED = 100;
 
@@ -57,6 +59,36 @@ final class ModelTestCompoundSteps {
             }
             ModelTestFaultSteps.passTime(run);
         }
+    }
+
+    /** Opens any consumer or, at times, the standby of an exclusive queue. */
+    static void openConsumer(ModelTestRunContext run) {
+        if (run.has(ModelTestFeature.GROUPS) && run.has(ModelTestFeature.EXCLUSIVE_CONSUMERS) && run.oneIn(5)) {
+            joinAsStandby(run);
+        } else {
+            ModelTestConsumerSteps.open(run);
+        }
+    }
+
+    /** A standby joins an exclusive queue while the active consumer has messages of groups, and more of them follow. */
+    private static void joinAsStandby(ModelTestRunContext run) {
+        if (consumersOf(run, EXCLUSIVE).size() > MAX_STANDBYS) {
+            return;
+        }
+        setProperties(run, EXCLUSIVE, Map.of("exclusive", "true"));
+        for (int round = 0; round < 2; round++) {
+            ModelQueue queue = run.topology.sourcesOf(EXCLUSIVE).get(0);
+            ModelTestConsumerSteps.open(run, ModelTestConsumerSteps.rejoin(run, queue, run.pick(run.sessions())));
+            run.verify();
+            sendTo(run, EXCLUSIVE);
+            consumersOf(run, EXCLUSIVE).forEach(consumer -> ModelTestConsumerSteps.receive(run, consumer, 8));
+        }
+    }
+
+    private static List<ModelConsumer> consumersOf(ModelTestRunContext run, ModelDestinationName queue) {
+        return ModelTestConsumerSteps.openConsumers(run).stream()
+                .filter(consumer -> consumer.source().address().equals(queue))
+                .toList();
     }
 
     /** Comparing lets the broker's timers run. Where the model allows it, the next step comes before they do. */

@@ -13,7 +13,7 @@ enum ModelTestOperationKind {
     CHURN(4, ModelTestProducerSteps::churn, ModelTestFeature.CHURN),
     CREATE_TEMPORARY(2, ModelTestProducerSteps::createTemporary, ModelTestFeature.TEMPORARY_DESTINATIONS),
     DELETE_TEMPORARY(1, ModelTestProducerSteps::deleteTemporary, ModelTestFeature.TEMPORARY_DESTINATIONS),
-    OPEN_CONSUMER(8, ModelTestConsumerSteps::open),
+    OPEN_CONSUMER(8, ModelTestCompoundSteps::openConsumer),
     CLOSE_CONSUMER(4, ModelTestConsumerSteps::close),
     RECEIVE(20, ModelTestConsumerSteps::receive),
     GRANT_CREDIT(6, ModelTestConsumerSteps::grantCredit, ModelTestFeature.PREFETCH),
