@@ -49,7 +49,9 @@ final class RetentionPolicyTracker {
     }
 
     private void recoverGap(boolean isQueue, String name) {
-        state.publisher().resumeAfter(history.gaps().recover(isQueue, name, state.publisher().lastNumber()));
+        state.publisher()
+                .resumeAfter(
+                        history.gaps().recover(isQueue, name, state.publisher().lastNumber()));
     }
 
     /**

@@ -6,7 +6,9 @@ import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.message.HistorySearchArgument;
 import jakarta.jms.JMSException;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The API handlers that search and trace messages in the journal. */
@@ -15,14 +17,13 @@ final class ConsoleMessageSearchApi {
     private static final int MAX_ROWS = 1_000;
 
     HttpHandlerResponse find(HttpHandlerRequest request) throws HttpException, JMSException {
+        String destination = request.text("destination", "*");
+        String from = request.text("from", "");
+        Instant now = InstantSource.system().instant();
         String about;
         try {
             about = HistorySearchArgument.of(
-                    request.text("destination", "*"),
-                    request.text("from", ""),
-                    request.text("to", ""),
-                    ConsoleMessageApi.selector(request),
-                    InstantSource.system().instant());
+                    destination, from, request.text("to", ""), ConsoleMessageApi.selector(request), now);
         } catch (IllegalArgumentException e) {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }
@@ -35,7 +36,10 @@ final class ConsoleMessageSearchApi {
                     rows.accept(row);
                 }
             });
-            return Map.of("total", found[0]);
+            Map<String, Object> summary = new LinkedHashMap<>(Map.of("total", found[0]));
+            HistorySearchArgument.gapUntil(admin, destination, from, now)
+                    .ifPresent(start -> summary.put("completeFromMs", start.toEpochMilli()));
+            return summary;
         });
     }
 

@@ -1,11 +1,9 @@
 package io.epona.server.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import jakarta.jms.JMSException;
-import java.util.Map;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -19,11 +17,13 @@ import io.epona.server.cli.CliRun;
 import io.epona.server.cli.JournalFiles;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -102,7 +102,8 @@ class ExportedHistoryTest {
 
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            JMSException e = assertThrows(JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
+            JMSException e = assertThrows(
+                    JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
             assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
         }
     }
