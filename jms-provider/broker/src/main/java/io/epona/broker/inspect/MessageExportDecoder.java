@@ -1,5 +1,6 @@
 package io.epona.broker.inspect;
 
+import io.epona.protocol.Protocol;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.protocol.text.Utf8;
@@ -26,10 +27,10 @@ final class MessageExportDecoder {
         EncodedMessage message = EncodedMessage.of(buffer, offset, length);
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("destination", destination(message.destinationKind(), message.text(MessagePart.DESTINATION)));
-        putIf(message.has(MessagePart.MESSAGE_ID), fields, "messageId", message.text(MessagePart.MESSAGE_ID));
+        putIf(message.has(MessagePart.MESSAGE_ID), fields, "messageId", header(message, MessagePart.MESSAGE_ID));
         putCorrelationId(fields, message);
-        putIf(message.has(MessagePart.TYPE), fields, "type", message.text(MessagePart.TYPE));
-        String replyTo = destination(message.replyToKind(), message.text(MessagePart.REPLY_TO));
+        putIf(message.has(MessagePart.TYPE), fields, "type", header(message, MessagePart.TYPE));
+        String replyTo = destination(message.replyToKind(), header(message, MessagePart.REPLY_TO));
         putIf(message.has(MessagePart.REPLY_TO), fields, "replyTo", replyTo);
         putIf(message.hasTimestamp(), fields, "timestamp", message.timestampMs());
         putIf(message.expirationMs() != 0, fields, "expiration", message.expirationMs());
@@ -40,6 +41,11 @@ final class MessageExportDecoder {
         putProperties(fields, message.bytes(MessagePart.PROPERTIES));
         putBody(fields, message);
         return fields;
+    }
+
+    /** Decodes as a consumer does. Malformed bytes grow as they are replaced, and must still fit into the field. */
+    private static String header(EncodedMessage message, MessagePart part) {
+        return Utf8.truncate(Utf8.decode(message.bytes(part)), Protocol.MAX_TEXT_LENGTH);
     }
 
     private static String destination(int kind, String name) {

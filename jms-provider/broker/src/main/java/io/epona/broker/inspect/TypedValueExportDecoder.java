@@ -1,5 +1,6 @@
 package io.epona.broker.inspect;
 
+import io.epona.protocol.Protocol;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ValueKind;
@@ -52,13 +53,13 @@ final class TypedValueExportDecoder {
             for (ValuesDecoder.EntriesDecoder entry : decoder.entries()) {
                 ValueKind kind = ValueKind.get(entry.kindRaw());
                 long bits = entry.bits();
-                byte[] name = new byte[Objects.checkIndex(entry.nameLength(), encoded.length)];
+                byte[] name = new byte[Objects.checkIndex(entry.nameLength(), Protocol.MAX_TEXT_LENGTH + 1)];
                 entry.getName(name, 0, name.length);
                 byte[] content = new byte[Objects.checkIndex(entry.contentLength(), encoded.length)];
                 entry.getContent(content, 0, content.length);
                 entries.add(new Entry(requireText(name), value(kind, bits, content)));
             }
-            return decoder.limit() == encoded.length ? entries : null;
+            return decoder.limit() == encoded.length && entries.size() <= Protocol.MAX_GROUP_COUNT ? entries : null;
         } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException e) {
             // Malformed values from a faulty client are kept unchanged.
             return null;

@@ -1,5 +1,6 @@
 package io.epona.broker.offline;
 
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.OfflineBrokerState;
@@ -39,8 +40,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private static final long MIN_ARRIVAL_US = 946_684_800_000_000L;
     /** A number that is further ahead would date all later messages of the broker in the future. */
     private static final long MAX_CLOCK_SKEW_US = TimeUnit.DAYS.toMicros(1);
-    /** A requeue record with the due time 0 keeps the sender's delay, so "at once" is written as a time in the past. */
-    private static final long PAST_MS = 1;
+    /**
+     * A requeue record with the due time 0 keeps the sender's delay, so "at once" is written as a time in the past: the first
+     * one without a meaning of its own.
+     */
+    private static final long PAST_MS = QueueEntryDeadlines.DEAD_LETTER_DUE_MS + 1;
 
     private final BrokerState state = OfflineBrokerState.empty();
     private final JournalEffectWriter effects = state.effects();
@@ -201,7 +205,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
         effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored, requeued.isEmpty());
         for (int i = 0; i < requeued.size(); i++) {
             ImportedMessage.Target target = message.targets().get(requeued.get(i));
-            long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : Math.max(PAST_MS, target.dueMs());
+            long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
             RequeuedMessages entry = new RequeuedMessages();
             entry.add(previousNumber, target.deliveryCount(), dueMs);
             new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry, i == requeued.size() - 1);

@@ -22,6 +22,8 @@ import java.util.TreeSet;
 /** Type-checked access to the fields of a JSON object in an import. Not thread-safe. */
 public final class ImportedFields {
     private static final int ID_DIGITS = 16;
+    /** A handshake frame in which each byte is malformed, and so becomes three. */
+    private static final int MAX_CLIENT_ID_LENGTH = 3 * 4096;
 
     private final Map<?, ?> fields;
     /** The objects in arrays that were read, by the name of the array. */
@@ -76,11 +78,17 @@ public final class ImportedFields {
         return name;
     }
 
-    DestinationUri destination(String field) throws InvalidImportException {
+    /** A destination whose name the broker does not check, such as another provider's in JMSReplyTo. */
+    DestinationUri anyDestination(String field) throws InvalidImportException {
         DestinationUri destination = DestinationUri.parse(requiredText(field));
         if (destination == null) {
             throw new InvalidImportException("destination must be queue://name or topic://name: field=" + field);
         }
+        return destination;
+    }
+
+    DestinationUri destination(String field) throws InvalidImportException {
+        DestinationUri destination = anyDestination(field);
         requireName(field, destination.name());
         return destination;
     }
@@ -93,10 +101,19 @@ public final class ImportedFields {
         return destination;
     }
 
-    /** @return empty if it is absent */
+    /**
+     * The broker accepts any client id that fits into a handshake, also those that this version's client rejects.
+     *
+     * @return empty if it is absent
+     */
     String clientId() throws InvalidImportException {
         String clientId = text("clientId", "");
-        return clientId.isEmpty() ? clientId : requireName("clientId", clientId);
+        int length = Utf8.encode(clientId).length;
+        if (length > MAX_CLIENT_ID_LENGTH || !Utf8.isWellFormed(clientId)) {
+            throw new InvalidImportException("client id must have at most " + MAX_CLIENT_ID_LENGTH
+                    + " bytes, and no halves of surrogate pairs: field=clientId length=" + length);
+        }
+        return clientId;
     }
 
     SubscriptionKey subscriptionKey() throws InvalidImportException {

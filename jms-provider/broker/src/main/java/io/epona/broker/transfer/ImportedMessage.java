@@ -1,5 +1,7 @@
 package io.epona.broker.transfer;
 
+import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.Protocol;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.BranchXid;
@@ -63,6 +65,13 @@ public record ImportedMessage(
 
     private Set<DurableSubscriptionDefinition> subscriptions() {
         return targets.stream().map(Target::subscription).collect(Collectors.toSet());
+    }
+
+    /** Whether a client may send it. The broker's properties can take a stored message beyond that limit. */
+    public boolean isSendable() {
+        EncodedMessage headers = headers();
+        return encoded.length <= Protocol.MAX_MESSAGE_LENGTH
+                && (!headers.isCompressed() || MessageCompression.hasValidLength(headers.buffer(), 0, encoded.length));
     }
 
     /** A view of the encoded message. */

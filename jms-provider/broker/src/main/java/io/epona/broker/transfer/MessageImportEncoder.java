@@ -1,5 +1,6 @@
 package io.epona.broker.transfer;
 
+import java.util.regex.Pattern;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Durability;
@@ -26,7 +27,11 @@ public final class MessageImportEncoder {
     private static final int SHORT_LIMIT = 65_534;
     private static final int MAX_PRIORITY = 9;
     private static final int DEFAULT_PRIORITY = 4;
-    private static final int MAX_DELIVERY_COUNT = 65_534;
+    private static final int MAX_DELIVERY_COUNT = 65_535;
+    /** A dead letter, a replayed or a quarantined message is longer than the one that was sent. */
+    private static final int MAX_STORED_LENGTH = Protocol.MAX_MESSAGE_LENGTH + 32 * 1024;
+
+    private static final Pattern UNKNOWN_KIND = Pattern.compile("[0-9]{1,3}");
     private static final byte[] NOTHING = {};
 
     private final Set<String> unknown = new TreeSet<>();
@@ -87,7 +92,7 @@ public final class MessageImportEncoder {
 
     private static byte[] encode(ImportedFields fields, DestinationUri destination) throws InvalidImportException {
         DestinationUri sentTo = fields.has("jmsDestination") ? fields.destination("jmsDestination") : destination;
-        DestinationUri replyTo = fields.has("replyTo") ? fields.destination("replyTo") : null;
+        DestinationUri replyTo = fields.has("replyTo") ? fields.anyDestination("replyTo") : null;
         byte[][] texts = {
             shortText("destination", sentTo.name()),
             shortText("messageId", fields.text("messageId")),
@@ -96,7 +101,8 @@ public final class MessageImportEncoder {
             shortText("replyTo", replyTo == null ? null : replyTo.name())
         };
         byte[] properties = properties(fields);
-        BodyKind kind = kind(fields.requiredText("bodyKind"));
+        String kindName = fields.requiredText("bodyKind");
+        BodyKind kind = kind(kindName);
         byte[] body = body(fields, kind);
         byte[] bytes = new byte[length(texts, properties, body)];
         NioBuffer buffer = new NioBuffer();
@@ -120,6 +126,9 @@ public final class MessageImportEncoder {
                 .timestampMs(fields.number("timestamp", 0))
                 .expirationMs(fields.number("expiration", 0))
                 .deliveryTimeMs(fields.number("deliveryTime", 0));
+        if (kind == BodyKind.NULL_VAL) {
+            buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte) Integer.parseInt(kindName));
+        }
         encoder.putDestination(texts[0], 0, texts[0].length)
                 .putMessageId(texts[1], 0, texts[1].length)
                 .putCorrelationId(texts[2], 0, texts[2].length)
@@ -167,9 +176,8 @@ public final class MessageImportEncoder {
         for (byte[] text : texts) {
             length += MessageEncoder.destinationHeaderLength() + text.length;
         }
-        if (length > Protocol.MAX_MESSAGE_LENGTH) {
-            throw new InvalidImportException(
-                    "message is too long: length=" + length + " limit=" + Protocol.MAX_MESSAGE_LENGTH);
+        if (length > MAX_STORED_LENGTH) {
+            throw new InvalidImportException("message is too long: length=" + length + " limit=" + MAX_STORED_LENGTH);
         }
         return (int) length;
     }
@@ -197,7 +205,11 @@ public final class MessageImportEncoder {
         return properties == null ? NOTHING : TypedValueImportEncoder.named("properties", properties);
     }
 
+    /** A kind that this version does not know is exported as its number, and yields {@code NULL_VAL}. */
     private static BodyKind kind(String name) throws InvalidImportException {
+        if (UNKNOWN_KIND.matcher(name).matches() && Integer.parseInt(name) <= 0xFF) {
+            return BodyKind.NULL_VAL;
+        }
         return Stream.of(BodyKind.values())
                 .filter(kind -> kind != BodyKind.NULL_VAL)
                 .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(name))

@@ -95,16 +95,17 @@ class MessageImportEncoderTest {
     @Test
     void shouldRejectAnOversizedMessageAndAcceptTheLargest() throws InvalidImportException {
         int empty = new MessageImportEncoder().write(fields("body", "")).encoded().length;
-        int room = Protocol.MAX_MESSAGE_LENGTH - empty;
+        int limit = Protocol.MAX_MESSAGE_LENGTH + 32 * 1024;
+        int room = limit - empty;
 
         assertEquals(
-                Protocol.MAX_MESSAGE_LENGTH,
+                limit,
                 new MessageImportEncoder()
                         .write(fields("body", "x".repeat(room)))
                         .encoded()
                         .length);
         assertEquals(
-                "message is too long: length=16777217 limit=16777216", problem(fields("body", "x".repeat(room + 1))));
+                "message is too long: length=16809985 limit=16809984", problem(fields("body", "x".repeat(room + 1))));
     }
 
     @Test

@@ -36,6 +36,7 @@ public final class TextLineReader implements Closeable {
     private int length;
     private long number;
     private boolean isAfterReturn;
+    private boolean isInLine;
 
     /** @param source describes the input in exceptions, such as {@code file=users.txt} */
     public TextLineReader(InputStream input, String source) {
@@ -65,6 +66,15 @@ public final class TextLineReader implements Closeable {
      * @throws UTFDataFormatException if it is neither UTF-8 nor UTF-16; the message names the line
      */
     public String next() throws IOException {
+        return next(Integer.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #next()}, but returns a long line in parts; see {@link #isInLine}.
+     *
+     * @param partLength the number of bytes from which a part ends at the next ASCII character
+     */
+    public String next(int partLength) throws IOException {
         if (charset == null) {
             charset = detect();
         }
@@ -73,17 +83,26 @@ public final class TextLineReader implements Closeable {
             character = read();
         }
         isAfterReturn = false;
-        if (character == END) {
+        if (character == END && !isInLine) {
             return null;
         }
-        number++;
+        boolean isFileStart = number == 0;
+        number += isInLine ? 0 : 1;
+        isInLine = false;
         length = 0;
-        while (character != END && character != '\n' && character != '\r') {
+        while (!isInLine && character != END && character != '\n' && character != '\r') {
             add(character);
-            character = read();
+            isInLine = length >= partLength && character <= Byte.MAX_VALUE;
+            character = isInLine ? character : read();
         }
         isAfterReturn = character == '\r';
-        return text();
+        String text = text();
+        return isFileStart && text.indexOf(MARK) == 0 ? text.substring(1) : text;
+    }
+
+    /** Whether the next part continues the line of the last one. */
+    public boolean isInLine() {
+        return isInLine;
     }
 
     private String text() throws IOException {
@@ -94,7 +113,7 @@ public final class TextLineReader implements Closeable {
                 throw notText();
             }
         }
-        return number == 1 && text.indexOf(MARK) == 0 ? text.substring(1) : text;
+        return text;
     }
 
     private UTFDataFormatException notText() {

@@ -1,5 +1,7 @@
 package io.epona.server.journal;
 
+import io.epona.protocol.Protocol;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.transfer.BrokerDefinitions;
 import io.epona.broker.transfer.DefinitionsPlan;
@@ -74,6 +76,11 @@ final class BrokerImportTarget implements MessageImportTarget {
     @Override
     public void check(ExportFileSurvey survey, PrintWriter err)
             throws InvalidImportException, IOException, JMSException {
+        if (survey.unsendableLine() != 0) {
+            throw new InvalidImportException("a message has grown beyond what a client may send; import into the"
+                    + " directory of a stopped broker, or delete that line: line=" + survey.unsendableLine() + " limit="
+                    + Protocol.MAX_MESSAGE_LENGTH);
+        }
         BrokerDefinitions current = null;
         if (!survey.isMessagesOnly()) {
             definitions = new BrokerDefinitionsClient(login);
@@ -160,8 +167,9 @@ final class BrokerImportTarget implements MessageImportTarget {
             send.remove("jmsDestination");
         }
         if (entry.get("dueTime") instanceof Long dueMs) {
-            send.put("delayed", dueMs != 0);
-            send.put("deliveryTime", dueMs != 0 ? dueMs : entry.get("deliveryTime"));
+            boolean isDelayed = dueMs > QueueEntryDeadlines.DEAD_LETTER_DUE_MS;
+            send.put("delayed", isDelayed);
+            send.put("deliveryTime", isDelayed ? dueMs : entry.get("deliveryTime"));
         }
         return send;
     }

@@ -1,5 +1,7 @@
 package io.epona.server.journal;
 
+import java.io.StringReader;
+import java.io.Reader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.epona.broker.transfer.ExportedBrokerState;
 import io.epona.broker.transfer.InvalidImportException;
@@ -13,6 +15,9 @@ import java.util.Objects;
 
 /** Parses the JSON lines of an export file. Confined to one thread. */
 final class ExportFileReader {
+    /** A longer line is parsed as it is read: escapes can make it six times as long as its message. */
+    private static final int PART_LENGTH = 64 * 1024;
+
     private final JsonObjectParser json = new JsonObjectParser();
     private final TextLineReader lines;
     private final long fromLine;
@@ -119,9 +124,9 @@ final class ExportFileReader {
         try {
             String line = nextLine();
             while (line != null && line.isBlank()) {
-                line = nextLine();
+                line = lines.isInLine() ? lines.next(PART_LENGTH) : nextLine();
             }
-            return line == null ? null : json.parse(line);
+            return line == null ? null : lines.isInLine() ? json.parse(new LongLine(line)) : json.parse(line);
         } catch (JsonProcessingException e) {
             problem = "line is not JSON: column=" + e.getLocation().getColumnNr() + " cause=" + e.getOriginalMessage();
         } catch (UTFDataFormatException e) {
@@ -134,7 +139,8 @@ final class ExportFileReader {
 
     private boolean isAtEnd() throws IOException {
         try {
-            return lines.next() == null;
+            skipRestOfLine();
+            return lines.next(PART_LENGTH) == null;
         } catch (UTFDataFormatException e) {
             return false;
         }
@@ -146,8 +152,40 @@ final class ExportFileReader {
                         + " it again or, to import the rest, remove any incomplete line and append that one");
     }
 
+    /** Returns the first part of the next line, null at the end. */
     private String nextLine() throws IOException {
+        skipRestOfLine();
         lineNumber++;
-        return lines.next();
+        return lines.next(PART_LENGTH);
+    }
+
+    private void skipRestOfLine() throws IOException {
+        while (lines.isInLine()) {
+            lines.next(PART_LENGTH);
+        }
+    }
+
+    /** The current line, read in parts. */
+    private final class LongLine extends Reader {
+        private StringReader part;
+
+        LongLine(String firstPart) {
+            part = new StringReader(firstPart);
+        }
+
+        @Override
+        public int read(char[] target, int offset, int length) throws IOException {
+            int count = part.read(target, offset, length);
+            while (count < 0 && lines.isInLine()) {
+                part = new StringReader(lines.next(PART_LENGTH));
+                count = part.read(target, offset, length);
+            }
+            return count;
+        }
+
+        @Override
+        public void close() {
+            // The file stays open for the next line.
+        }
     }
 }

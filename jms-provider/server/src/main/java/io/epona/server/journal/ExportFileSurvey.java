@@ -23,6 +23,7 @@ final class ExportFileSurvey {
     private final Set<String> unknownFields = new TreeSet<>();
     private final Set<BranchXid> sendingBranches = new HashSet<>();
     private long firstNumber;
+    private long unsendableLine;
     private long messageCount;
     private long topicCount;
     private long redeliveredCount;
@@ -65,6 +66,9 @@ final class ExportFileSurvey {
         ImportedMessage message = encoder.write(entry);
         if (messageCount++ == 0) {
             firstNumber = message.history().number();
+        }
+        if (unsendableLine == 0 && !message.targets().isEmpty() && !message.isSendable()) {
+            unsendableLine = reader.lineNumber();
         }
         if (message.branch() != null) {
             sendingBranches.add(message.branch().xid());
@@ -120,6 +124,11 @@ final class ExportFileSurvey {
     /** The number of the first message, 0 if there is none. */
     long firstNumber() {
         return firstNumber;
+    }
+
+    /** The line of the first queued message that is too long for a client to send, 0 if there is none. */
+    long unsendableLine() {
+        return unsendableLine;
     }
 
     /** The number of entries for messages in durable subscriptions. */

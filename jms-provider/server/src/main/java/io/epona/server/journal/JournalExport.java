@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import java.io.UncheckedIOException;
 import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.broker.inspect.OfflineMessageReader;
 import io.epona.broker.offline.DamageTolerantJournal;
@@ -209,8 +210,13 @@ final class JournalExport {
     }
 
     private void printLine(Map<String, Object> line) {
+        try {
+            // Not as one string: escapes can make a line six times as long as its message.
+            JsonWriter.write(line, out::write);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         // Not println, which would flush each line.
-        out.print(JsonWriter.of(line));
         out.print('\n');
     }
 }

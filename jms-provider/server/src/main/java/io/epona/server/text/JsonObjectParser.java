@@ -1,5 +1,6 @@
 package io.epona.server.text;
 
+import java.io.Reader;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
@@ -24,6 +25,8 @@ public final class JsonObjectParser {
     private static final int MAX_DEPTH = 16;
 
     private final JsonFactory json = JsonFactory.builder()
+            // Its table of names rejects many with the same hash, and the keys of a map message are arbitrary.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(MAX_TEXT_LENGTH)
@@ -39,7 +42,16 @@ public final class JsonObjectParser {
      * @throws JsonProcessingException otherwise; it always has a location
      */
     public Map<String, Object> parse(String text) throws IOException {
-        try (JsonParser parser = json.createParser(text)) {
+        return parse(json.createParser(text));
+    }
+
+    /** Like {@link #parse(String)}, for a text that is too long to be held as a whole. */
+    public Map<String, Object> parse(Reader text) throws IOException {
+        return parse(json.createParser(text));
+    }
+
+    private static Map<String, Object> parse(JsonParser parser) throws IOException {
+        try (parser) {
             try {
                 if (parser.nextToken() != JsonToken.START_OBJECT) {
                     throw new JsonParseException(parser, "expected a JSON object");

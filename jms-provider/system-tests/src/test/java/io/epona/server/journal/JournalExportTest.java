@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An export whose journal is moved away under it, as a broker that reclaims segments does. */
 class JournalExportTest {
     private static final int COUNT = 200;
-    private static final String LINE_BEFORE_THE_MOVE = "\"body\":\"5 x";
+    private static final String BODY_BEFORE_THE_MOVE = "5 x";
     private static final Pattern BODY = Pattern.compile("\"body\":\"(\\w+)");
 
     @TempDir
@@ -73,9 +73,9 @@ class JournalExportTest {
         StringWriter lines = new StringWriter();
         PrintWriter out = new PrintWriter(lines) {
             @Override
-            public void write(String text) {
-                super.write(text);
-                if (text.contains(LINE_BEFORE_THE_MOVE)) {
+            public void write(String text, int offset, int length) {
+                super.write(text, offset, length);
+                if (text.startsWith(BODY_BEFORE_THE_MOVE)) {
                     try {
                         move(written.journal(), exported.journal());
                     } catch (IOException e) {

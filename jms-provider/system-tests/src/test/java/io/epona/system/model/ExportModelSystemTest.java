@@ -1,5 +1,6 @@
 package io.epona.system.model;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The model-based test with an export and an import into a new directory in place of each restart. Clients resume as
- * after a restart, so whatever the broker had stored must be in the export.
+ * after a restart, so whatever the broker had stored must be in the export. The import's own export must be the same again.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
  */
@@ -53,7 +54,27 @@ class ExportModelSystemTest {
         Path target = scratch.resolve("imported");
         CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString());
         ModelViolation.unless(imported.exitCode() == 0, "import fails", imported::toString);
+        requireSameExport(export.out(), target);
         // An import writes segments of the default size. The broker would never fill one, and so never compact.
         assertDoesNotThrow(() -> new JournalFiles(target).inSmallSegments(data));
+    }
+
+    private static void requireSameExport(List<String> exported, Path imported) {
+        List<String> first = comparable(exported);
+        List<String> second = comparable(
+                CliRun.run("", "journal", "export", imported.toString(), "--history").out());
+        ModelViolation.unless(
+                first.equals(second),
+                "import differs from its export",
+                () -> "lost=" + without(first, second) + " added=" + without(second, first));
+    }
+
+    /** A due time is exported only while it lies ahead, and the clock runs between two exports. */
+    private static List<String> comparable(List<String> lines) {
+        return lines.stream().map(line -> line.replaceAll(",\"dueTime\":\\d+", "")).sorted().toList();
+    }
+
+    private static List<String> without(List<String> lines, List<String> others) {
+        return lines.stream().filter(line -> !others.contains(line)).toList();
     }
 }
