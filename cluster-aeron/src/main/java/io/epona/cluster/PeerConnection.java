@@ -1,5 +1,7 @@
 package io.epona.cluster;
 
+import java.nio.file.Path;
+import io.epona.logging.FileErrors;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import java.io.BufferedInputStream;
@@ -144,12 +146,17 @@ final class PeerConnection implements AutoCloseable {
             throw new IOException("node gives a file with an impossible name: name=" + name);
         }
         long length = in.readLong();
-        try (OutputStream file = Files.newOutputStream(directory.stagingPath(name))) {
+        Path path = directory.stagingPath(name);
+        try (OutputStream file = Files.newOutputStream(path)) {
             byte[] chunk = new byte[CHUNK];
             for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
                 int part = (int) Math.min(left, CHUNK);
                 in.readFully(chunk, 0, part);
-                file.write(chunk, 0, part);
+try {
+file.write(chunk, 0, part);
+} catch (IOException e) {
+throw FileErrors.of("write", path, e);
+}
                 progress.onCopied(part);
             }
         }

@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.logging.FileErrors;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
@@ -217,7 +218,7 @@ final class PeerRequestServer implements AutoCloseable {
         try {
             return step.get();
         } catch (IOException | NodeResyncRequiredException e) {
-            LOGGER.warn("files for another node cannot be read, and are scrubbed: cause={}", e.getMessage());
+            LOGGER.warn("files for another node cannot be read, and are scrubbed: cause={}", FileErrors.describe(e));
             node.scrub();
             throw new IOException(e.getMessage(), e);
         }

@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.logging.FileErrors;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
@@ -310,7 +311,7 @@ final class Resync {
 
     private void logObstacle(NodeStatusReport source, IOException cause) {
         if (!isClosed.getAsBoolean() && obstacle.isDue(source.node() + " " + cause.getMessage())) {
-            LOGGER.warn("resync fails, and is tried again: from={} cause={}", source.node(), cause.getMessage());
+            LOGGER.warn("resync fails, and is tried again: from={} cause={}", source.node(), FileErrors.describe(cause));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.journal;
 
+import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DirectoryLockedException;
 import io.epona.journal.disk.DurableFileOperations;
@@ -26,7 +27,7 @@ final class JournalDirectoryLocks {
         } catch (DirectoryLockedException e) {
             throw new JournalLockedException("journal is in use: " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new JournalOpenException("journal cannot be written: directory=" + directory + " cause=" + e, e);
+            throw new JournalOpenException("journal cannot be written: directory=" + directory + " cause=" + FileErrors.describe(e), e);
         }
     }
 

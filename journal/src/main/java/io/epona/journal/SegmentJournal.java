@@ -1,5 +1,6 @@
 package io.epona.journal;
 
+import io.epona.logging.FileErrors;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -122,7 +123,7 @@ public final class SegmentJournal implements Journal {
             isOpen = true;
             return journal;
         } catch (IOException | UncheckedIOException e) {
-            throw new JournalOpenException("journal cannot be recovered: directory=" + disk + " cause=" + e, e);
+            throw new JournalOpenException("journal cannot be recovered: directory=" + disk + " cause=" + FileErrors.describe(e), e);
         } finally {
             if (!isOpen) {
                 JournalDirectoryLocks.release(lock);

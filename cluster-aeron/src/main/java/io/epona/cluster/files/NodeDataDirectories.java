@@ -191,8 +191,7 @@ public final class NodeDataDirectories {
     }
 
     private void writeOwner() throws IOException {
-        entries.replace(
-                Files.writeString(cluster.resolve(OWNER + ".tmp"), Integer.toString(node)), cluster.resolve(OWNER));
+        entries.write(cluster.resolve(OWNER), Integer.toString(node));
     }
 
     /** Records the ids of the open journal and of its cluster, as far as they are new. */
@@ -219,8 +218,7 @@ public final class NodeDataDirectories {
             LOGGER.warn("node resyncs: reason={} cause={}", reason, cause.getMessage());
         }
         try {
-            entries.replace(
-                    Files.writeString(cluster.resolve(RESYNC + ".tmp"), reason.name()), cluster.resolve(RESYNC));
+            entries.write(cluster.resolve(RESYNC), reason.name());
         } catch (IOException e) {
             // The disk may be full. After a restart the node finds the same cause again.
             LOGGER.warn("resync cannot be recorded: cause={}", e.toString());
@@ -295,8 +293,7 @@ public final class NodeDataDirectories {
         entries.syncAll(journalDraft);
         entries.sync(cluster.getParent());
         String keep = reason == NodeResyncReason.DIVERGED ? DIVERGED + SystemEpochClock.INSTANCE.time() : "";
-        entries.replace(
-                Files.writeString(clusterDraft.resolve(COMPLETE + ".tmp"), keep), clusterDraft.resolve(COMPLETE));
+        entries.write(clusterDraft.resolve(COMPLETE), keep);
         replace();
         reason = null;
         claim();

@@ -1,5 +1,6 @@
 package io.epona.cluster.files;
 
+import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,7 @@ record NodeIdentityFile(int node, long journalId, long clusterId, boolean isCopy
     void write(Path directory) throws IOException {
         Path draft = Files.writeString(directory.resolve(FILE_NAME + ".tmp"), "");
         String fields = "node=" + node + " journal=" + journalId + " cluster=" + clusterId + " inode=" + inode(draft);
-        Files.writeString(draft, fields + " checksum=" + checksum(fields) + "\n");
+        FileErrors.naming("write", draft, () -> Files.writeString(draft, fields + " checksum=" + checksum(fields) + "\n"));
         new DurableFileOperations().replace(draft, directory.resolve(FILE_NAME));
     }
 

@@ -159,8 +159,7 @@ final class AeronArchiveCatalog {
         new CatalogHeaderEncoder().wrap(new UnsafeBuffer(bytes), 0).nextRecordingId(nextId);
         deleteOrphans();
         if (!Arrays.equals(before, bytes)) {
-            Path draft = Files.write(archive.resolve(FILE_NAME + ".tmp"), bytes);
-            new DurableFileOperations().replace(draft, archive.resolve(FILE_NAME));
+            new DurableFileOperations().write(archive.resolve(FILE_NAME), bytes);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.broker;
 
+import io.epona.logging.FileErrors;
 import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
@@ -49,7 +50,7 @@ record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowe
             }
             return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all));
         } catch (IOException e) {
-            throw new IllegalArgumentException("users file cannot be read: file=" + users + " cause=" + e, e);
+            throw new IllegalArgumentException("users file cannot be read: file=" + users + " cause=" + FileErrors.describe(e), e);
         }
     }
 
@@ -63,7 +64,7 @@ record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowe
             read.suspectPatterns().forEach(warning -> LOGGER.warn("{} file={}", warning, rights));
             return read;
         } catch (IOException e) {
-            throw new IllegalArgumentException("permissions file cannot be read: file=" + rights + " cause=" + e, e);
+            throw new IllegalArgumentException("permissions file cannot be read: file=" + rights + " cause=" + FileErrors.describe(e), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.journal.disk;
 
+import io.epona.logging.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -49,11 +50,12 @@ public final class DirectoryLock implements Closeable {
         FileChannel channel = null;
         try {
             channel = FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            FileLock lock = channel.tryLock();
+            FileLock lock = FileErrors.naming("lock", path.resolve(LOCK_FILE), channel::tryLock);
             if (lock == null) {
                 throw new DirectoryLockedException(path, readPid(path));
             }
-            Files.writeString(path.resolve(PID_FILE), pid, StandardCharsets.US_ASCII);
+            Path pidFile = path.resolve(PID_FILE);
+            FileErrors.naming("write", pidFile, () -> Files.writeString(pidFile, pid, StandardCharsets.US_ASCII));
             return new DirectoryLock(key, lock);
         } catch (IOException | DirectoryLockedException | OverlappingFileLockException e) {
             held.remove(key);

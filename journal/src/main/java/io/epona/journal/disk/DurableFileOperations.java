@@ -1,5 +1,7 @@
 package io.epona.journal.disk;
 
+import java.nio.charset.StandardCharsets;
+import io.epona.logging.FileErrors;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -45,6 +47,8 @@ public final class DurableFileOperations {
         if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
+            } catch (IOException e) {
+                throw FileErrors.of("fsync", directory, e);
             }
         }
     }
@@ -103,7 +107,20 @@ public final class DurableFileOperations {
     private static void forceFile(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
+        } catch (IOException e) {
+            throw FileErrors.of("fsync", file, e);
         }
+    }
+
+    /** Atomically replaces a file's content, through a draft beside it. */
+    public void write(Path file, byte[] content) throws IOException {
+        Path draft = file.resolveSibling(file.getFileName() + ".tmp");
+        replace(FileErrors.naming("write", draft, () -> Files.write(draft, content)), file);
+    }
+
+    /** Like {@link #write(Path, byte[])}, in UTF-8. */
+    public void write(Path file, String content) throws IOException {
+        write(file, content.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Atomically replaces a file with a finished one: a crash leaves either the old or the new content. */

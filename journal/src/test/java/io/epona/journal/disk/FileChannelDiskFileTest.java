@@ -29,7 +29,7 @@ class FileChannelDiskFileTest {
                 StandardOpenOption.WRITE);
         byte[] content = new byte[10_000];
         new Random(1).nextBytes(content);
-        try (FileChannelDiskFile file = new FileChannelDiskFile(new ShortChannel(whole))) {
+        try (FileChannelDiskFile file = new FileChannelDiskFile(directory.resolve("file"), new ShortChannel(whole))) {
             file.write(100, ByteBuffer.wrap(content));
 
             assertEquals(100 + content.length, file.length());

@@ -37,11 +37,7 @@ final class BackupDraftFile implements Closeable {
 
     void append(ByteBuffer block) throws IOException {
         int count = block.remaining();
-        try {
-            file.write(length, block);
-        } catch (IOException e) {
-            throw cannotWrite(e);
-        }
+        file.write(length, block);
         length += count;
     }
 
@@ -49,15 +45,9 @@ final class BackupDraftFile implements Closeable {
     void finish(String name) throws IOException {
         try (file) {
             file.force();
-        } catch (IOException e) {
-            throw cannotWrite(e);
         }
         directory.rename(NAME, name);
         isNamed = true;
-    }
-
-    private IOException cannotWrite(IOException cause) {
-        return new IOException("cannot write: directory=" + directory + " cause=" + cause.getMessage(), cause);
     }
 
     /** Deletes the file unless it was finished. */

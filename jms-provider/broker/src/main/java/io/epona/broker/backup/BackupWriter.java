@@ -1,5 +1,6 @@
 package io.epona.broker.backup;
 
+import io.epona.logging.FileErrors;
 import io.epona.broker.backup.BackupSource.SnapshotLostException;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.protocol.backup.BackupSnapshot;
@@ -46,7 +47,7 @@ public final class BackupWriter {
         try {
             summary = reader.recover(reader.view());
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; check the broker's data with epona journal verify", e);
+            throw new IOException(FileErrors.describe(e) + "; check the broker's data with epona journal verify", e);
         }
         manifest.write(backup);
         Set<BackupSegmentFile> needed = new HashSet<>(manifest.files());
@@ -65,7 +66,7 @@ public final class BackupWriter {
             return backup.list().contains(BackupManifest.FILE) ? BackupManifest.read(backup) : null;
         } catch (IOException e) {
             throw new IOException(
-                    e.getMessage() + " remedy=\"use another directory, or delete " + BackupManifest.FILE + "\"", e);
+                    FileErrors.describe(e) + " remedy=\"use another directory, or delete " + BackupManifest.FILE + "\"", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.broker.inspect;
 
+import io.epona.logging.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,6 +42,7 @@ public final class RawJournalSegmentReader implements Closeable {
     private static final int ALIGNMENT = 8;
     private static final int WINDOW_LENGTH = 16 * 1024;
 
+    private final Path file;
     private final FileChannel channel;
     private final long base;
     private final long length;
@@ -48,7 +50,8 @@ public final class RawJournalSegmentReader implements Closeable {
     private ByteBuffer window = allocate(WINDOW_LENGTH).limit(0);
     private long windowOffset;
 
-    private RawJournalSegmentReader(FileChannel channel, long base) throws IOException {
+    private RawJournalSegmentReader(Path file, FileChannel channel, long base) throws IOException {
+this.file = file;
         this.channel = channel;
         this.base = base;
         length = channel.size();
@@ -66,7 +69,7 @@ public final class RawJournalSegmentReader implements Closeable {
     public static RawJournalSegmentReader open(Path file, long base) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         try {
-            return new RawJournalSegmentReader(channel, base);
+            return new RawJournalSegmentReader(file, channel, base);
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -237,7 +240,7 @@ public final class RawJournalSegmentReader implements Closeable {
     private void fill(ByteBuffer target, long offset) throws IOException {
         int count = 0;
         while (count >= 0 && target.hasRemaining()) {
-            count = channel.read(target, offset + target.position());
+            count = FileErrors.naming("read", file, () -> channel.read(target, offset + target.position()));
         }
         target.flip();
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.offline;
 
+import io.epona.logging.FileErrors;
 import io.epona.broker.inspect.RawJournalSegmentReader;
 import io.epona.journal.JournalDamagedRange;
 import java.io.IOException;
@@ -234,7 +235,8 @@ public final class DamagedJournalAssembler {
         while (base < to) {
             int length = (int) Math.min(to - base, MAX_SEGMENT_LENGTH);
             long end = previousRecordsEnd(base);
-            Files.write(staging.resolve(name(base)), RawJournalSegmentReader.header(journalId, base, length, end));
+            Path staged = staging.resolve(name(base));
+FileErrors.naming("write", staged, () -> Files.write(staged, RawJournalSegmentReader.header(journalId, base, length, end)));
             missing.add(name(base));
             previousBase = base;
             previousLength = length;

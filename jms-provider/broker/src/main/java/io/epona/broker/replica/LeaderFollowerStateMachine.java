@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.logging.FileErrors;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
@@ -202,7 +203,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     private static JournalOpenException cannotJoin(IOException cause) {
-        return new JournalOpenException("node cannot join its cluster: cause=" + cause.getMessage(), cause);
+        return new JournalOpenException("node cannot join its cluster: cause=" + FileErrors.describe(cause), cause);
     }
 
     private boolean isStopped() {

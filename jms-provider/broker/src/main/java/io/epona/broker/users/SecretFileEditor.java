@@ -1,5 +1,6 @@
 package io.epona.broker.users;
 
+import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -134,8 +135,10 @@ final class SecretFileEditor {
 
     private static void overwrite(Path file, byte[] content) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            overwrite(channel, content);
-        }
+overwrite(channel, content);
+} catch (IOException e) {
+throw FileErrors.of("write", file, e);
+}
     }
 
     /** Truncates last, so that the file is never empty. */

@@ -176,13 +176,21 @@ public final class TextLineReader implements Closeable {
         limit -= position;
         position = 0;
         while (limit < count) {
-            int read = input.read(buffer, limit, buffer.length - limit);
+            int read = readInput();
             if (read < 0) {
                 return false;
             }
             limit += read;
         }
         return true;
+    }
+
+    private int readInput() throws IOException {
+        try {
+            return input.read(buffer, limit, buffer.length - limit);
+        } catch (IOException e) {
+            throw new IOException("cannot read: " + source + " cause=" + e.getMessage());
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.epona.protocol.tls;
 
+import io.epona.logging.FileErrors;
 import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,15 +32,15 @@ public record TlsFiles(Path certificate, Path key, Path passwordFile, Path trust
             }
             return first.toCharArray();
         } catch (IOException e) {
-            throw new TlsException(passwordFile, "cannot be read: " + e, e);
+            throw new TlsException(passwordFile, "cannot be read: " + FileErrors.describe(e), e);
         }
     }
 
     static byte[] read(Path file) throws TlsException {
         try {
-            return Files.readAllBytes(file);
+            return FileErrors.naming("read", file, () -> Files.readAllBytes(file));
         } catch (IOException e) {
-            throw new TlsException(file, "cannot be read: " + e, e);
+            throw new TlsException(file, "cannot be read: " + FileErrors.describe(e), e);
         }
     }
 

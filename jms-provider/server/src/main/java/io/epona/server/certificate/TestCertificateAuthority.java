@@ -1,6 +1,7 @@
 package io.epona.server.certificate;
 
 import io.epona.broker.users.FileEditLock;
+import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.io.InputStream;
@@ -123,7 +124,9 @@ final class TestCertificateAuthority {
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(file)) {
             keys.load(in, KeytoolRunner.PASSWORD.toCharArray());
-        }
+        } catch (IOException e) {
+throw FileErrors.of("read", file, e);
+}
         return keys;
     }
 
@@ -133,7 +136,7 @@ final class TestCertificateAuthority {
 
     private Path write(String name, String text, String permissions) throws IOException {
         Path draft = Files.createTempFile(directory, name, ".new");
-        Files.writeString(draft, text, StandardCharsets.US_ASCII);
+        FileErrors.naming("write", draft, () -> Files.writeString(draft, text, StandardCharsets.US_ASCII));
         return install(draft, directory.resolve(name + ".pem"), permissions);
     }
 

@@ -1,5 +1,6 @@
 package io.epona.server.cli;
 
+import io.epona.logging.FileErrors;
 import io.epona.server.LogConfigurator;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -25,7 +26,7 @@ final class AuditLogOpener {
                 LogConfigurator.auditTo(file);
                 error = "";
             } catch (IOException e) {
-                error = "audit file cannot be written: file=" + file + " cause=" + e;
+                error = "audit file cannot be written: file=" + file + " cause=" + FileErrors.describe(e);
                 throw new CommandFailedException(CliExitCode.START_REFUSED, error, e);
             }
         } else if (configuration.has(ConfigKey.USERS)) {

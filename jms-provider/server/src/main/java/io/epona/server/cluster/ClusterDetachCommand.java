@@ -1,5 +1,6 @@
 package io.epona.server.cluster;
 
+import io.epona.logging.FileErrors;
 import io.epona.cluster.NodeToStandaloneConverter;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
@@ -56,7 +57,7 @@ final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
         try {
             result = NodeToStandaloneConverter.run(data);
         } catch (IOException | IllegalStateException e) {
-            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
+            throw new CommandFailedException(CliExitCode.FAILED, FileErrors.describe(e), e);
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println("detached: directory=" + data + " term="

@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.logging.FileErrors;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.PrivateFileModes;
 import io.epona.server.LogConfigurator.LogLevel;
@@ -78,7 +79,11 @@ final class JournalExportCommand implements Callable<Integer>, VerboseCommand {
         FileChannel channel = createFile();
         try (channel) {
             int exitCode = export(CliStandardStreams.buffered(Channels.newOutputStream(channel), file.toString()));
-            channel.force(true);
+            try {
+                channel.force(true);
+            } catch (IOException e) {
+                throw FileErrors.of("fsync", file, e);
+            }
             return exitCode;
         } catch (CommandFailedException | IOException | JournalOpenException | UncheckedIOException e) {
             Files.deleteIfExists(file);

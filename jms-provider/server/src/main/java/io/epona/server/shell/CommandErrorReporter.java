@@ -1,5 +1,7 @@
 package io.epona.server.shell;
 
+import java.io.UncheckedIOException;
+import io.epona.logging.FileErrors;
 import io.epona.server.TypoCorrection;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -45,11 +47,14 @@ public final class CommandErrorReporter {
             // A running broker deletes its oldest segments.
             return "segment was deleted while the command was running, run it again: file=" + missing.getFile();
         }
-        String message = e.getMessage();
-        String line = message == null ? e.getClass().getSimpleName() : message.replaceAll("\\s*\\R\\s*", " ");
-        // The message of a file system exception is often just the file name.
-        boolean isBare = e instanceof FileSystemException && !line.contains(": ");
-        return isBare ? e.getClass().getSimpleName() + ": " + line : line;
+        String message = FileErrors.describe(e instanceof UncheckedIOException && e.getMessage().equals(e.getCause().toString()) ? e.getCause() : e);
+        // A failure such as "journal has failed" does not repeat the file error behind it.
+        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof FileSystemException file && !message.contains(String.valueOf(file.getFile()))) {
+                message += " cause=" + FileErrors.describe(file);
+            }
+        }
+        return message.replaceAll("\\s*\\R\\s*", " ");
     }
 
     /** Returns the messages of the exception and of its root cause as one line. */
@@ -58,7 +63,7 @@ public final class CommandErrorReporter {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return root == e ? cause(e) : cause(e) + " cause=" + cause(root);
+        return root == e || cause(e).contains(cause(root)) ? cause(e) : cause(e) + " cause=" + cause(root);
     }
 
     private static String problem(ParameterException e) {
