@@ -57,7 +57,9 @@ public final class FileErrors {
 
     /** The message of any exception, or its type if it has none; that of a file error has the operation, path and reason. */
     public static String describe(Throwable failure) {
-        if (failure instanceof FileSystemException e && !(e instanceof OperationFailedException) && e.getFile() != null) {
+        if (failure instanceof FileSystemException e
+                && !(e instanceof OperationFailedException)
+                && e.getFile() != null) {
             String reason = e.getReason() != null
                     ? e.getReason()
                     : REASONS.getOrDefault(e.getClass(), e.getClass().getSimpleName());

@@ -1,9 +1,8 @@
 package io.epona.cluster;
 
-import java.nio.file.Path;
-import io.epona.logging.FileErrors;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.logging.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -15,6 +14,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
@@ -152,11 +152,11 @@ final class PeerConnection implements AutoCloseable {
             for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
                 int part = (int) Math.min(left, CHUNK);
                 in.readFully(chunk, 0, part);
-try {
-file.write(chunk, 0, part);
-} catch (IOException e) {
-throw FileErrors.of("write", path, e);
-}
+                try {
+                    file.write(chunk, 0, part);
+                } catch (IOException e) {
+                    throw FileErrors.of("write", path, e);
+                }
                 progress.onCopied(part);
             }
         }

@@ -1,11 +1,11 @@
 package io.epona.cluster;
 
-import io.epona.logging.FileErrors;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.InterNodeTls;
+import io.epona.logging.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

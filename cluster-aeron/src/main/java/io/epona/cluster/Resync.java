@@ -1,6 +1,5 @@
 package io.epona.cluster;
 
-import io.epona.logging.FileErrors;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
@@ -9,6 +8,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.log.RaftVoteFile;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
@@ -311,7 +311,8 @@ final class Resync {
 
     private void logObstacle(NodeStatusReport source, IOException cause) {
         if (!isClosed.getAsBoolean() && obstacle.isDue(source.node() + " " + cause.getMessage())) {
-            LOGGER.warn("resync fails, and is tried again: from={} cause={}", source.node(), FileErrors.describe(cause));
+            LOGGER.warn(
+                    "resync fails, and is tried again: from={} cause={}", source.node(), FileErrors.describe(cause));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.epona.journal;
 
-import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DirectoryLockedException;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.logging.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,8 @@ final class JournalDirectoryLocks {
         } catch (DirectoryLockedException e) {
             throw new JournalLockedException("journal is in use: " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new JournalOpenException("journal cannot be written: directory=" + directory + " cause=" + FileErrors.describe(e), e);
+            throw new JournalOpenException(
+                    "journal cannot be written: directory=" + directory + " cause=" + FileErrors.describe(e), e);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.epona.journal;
 
-import io.epona.logging.FileErrors;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -16,6 +15,7 @@ import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.DurationHistogram;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.logging.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,7 +123,8 @@ public final class SegmentJournal implements Journal {
             isOpen = true;
             return journal;
         } catch (IOException | UncheckedIOException e) {
-            throw new JournalOpenException("journal cannot be recovered: directory=" + disk + " cause=" + FileErrors.describe(e), e);
+            throw new JournalOpenException(
+                    "journal cannot be recovered: directory=" + disk + " cause=" + FileErrors.describe(e), e);
         } finally {
             if (!isOpen) {
                 JournalDirectoryLocks.release(lock);

@@ -1,7 +1,7 @@
 package io.epona.cluster.files;
 
-import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DurableFileOperations;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +41,8 @@ record NodeIdentityFile(int node, long journalId, long clusterId, boolean isCopy
     void write(Path directory) throws IOException {
         Path draft = Files.writeString(directory.resolve(FILE_NAME + ".tmp"), "");
         String fields = "node=" + node + " journal=" + journalId + " cluster=" + clusterId + " inode=" + inode(draft);
-        FileErrors.naming("write", draft, () -> Files.writeString(draft, fields + " checksum=" + checksum(fields) + "\n"));
+        FileErrors.naming(
+                "write", draft, () -> Files.writeString(draft, fields + " checksum=" + checksum(fields) + "\n"));
         new DurableFileOperations().replace(draft, directory.resolve(FILE_NAME));
     }
 

@@ -1,11 +1,11 @@
 package io.epona.broker;
 
-import io.epona.logging.FileErrors;
 import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
 import io.epona.logging.AsyncLogger;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,8 @@ record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowe
             }
             return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all));
         } catch (IOException e) {
-            throw new IllegalArgumentException("users file cannot be read: file=" + users + " cause=" + FileErrors.describe(e), e);
+            throw new IllegalArgumentException(
+                    "users file cannot be read: file=" + users + " cause=" + FileErrors.describe(e), e);
         }
     }
 
@@ -64,7 +65,8 @@ record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowe
             read.suspectPatterns().forEach(warning -> LOGGER.warn("{} file={}", warning, rights));
             return read;
         } catch (IOException e) {
-            throw new IllegalArgumentException("permissions file cannot be read: file=" + rights + " cause=" + FileErrors.describe(e), e);
+            throw new IllegalArgumentException(
+                    "permissions file cannot be read: file=" + rights + " cause=" + FileErrors.describe(e), e);
         }
     }
 }

@@ -26,10 +26,12 @@ public final class DirectoryLock implements Closeable {
     private static final String PID_FILE = "journal.pid";
     private static final String KEY_PREFIX = "io.epona.journal.lock.";
 
+    private final Path directory;
     private final String key;
     private final FileLock lock;
 
-    private DirectoryLock(String key, FileLock lock) {
+    private DirectoryLock(Path directory, String key, FileLock lock) {
+        this.directory = directory;
         this.key = key;
         this.lock = lock;
     }
@@ -56,7 +58,7 @@ public final class DirectoryLock implements Closeable {
             }
             Path pidFile = path.resolve(PID_FILE);
             FileErrors.naming("write", pidFile, () -> Files.writeString(pidFile, pid, StandardCharsets.US_ASCII));
-            return new DirectoryLock(key, lock);
+            return new DirectoryLock(path, key, lock);
         } catch (IOException | DirectoryLockedException | OverlappingFileLockException e) {
             held.remove(key);
             if (channel != null) {
@@ -74,6 +76,12 @@ public final class DirectoryLock implements Closeable {
             // The owner locks first and writes its pid second.
             return "unknown";
         }
+    }
+
+    /** Deletes the lock's files, after which it excludes no other process. */
+    public void deleteFiles() throws IOException {
+        Files.delete(directory.resolve(PID_FILE));
+        Files.delete(directory.resolve(LOCK_FILE));
     }
 
     @Override

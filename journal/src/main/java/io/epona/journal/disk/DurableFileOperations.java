@@ -1,10 +1,10 @@
 package io.epona.journal.disk;
 
-import java.nio.charset.StandardCharsets;
-import io.epona.logging.FileErrors;
 import io.epona.logging.AsyncLogger;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

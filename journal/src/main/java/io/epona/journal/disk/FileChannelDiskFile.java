@@ -1,10 +1,10 @@
 package io.epona.journal.disk;
 
-import java.nio.file.Path;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 
 /** A file backed by a {@link FileChannel}. Interrupting a thread in one of its methods closes it. */
 final class FileChannelDiskFile implements DiskFile {
@@ -19,39 +19,39 @@ final class FileChannelDiskFile implements DiskFile {
     @Override
     public int read(long offset, ByteBuffer destination) throws IOException {
         int total = 0;
-try {
-while (destination.hasRemaining()) {
-int count = channel.read(destination, offset + total);
-if (count < 0) {
-break;
-}
-total += count;
-}
-} catch (IOException e) {
-throw FileErrors.of("read", path, e);
-}
+        try {
+            while (destination.hasRemaining()) {
+                int count = channel.read(destination, offset + total);
+                if (count < 0) {
+                    break;
+                }
+                total += count;
+            }
+        } catch (IOException e) {
+            throw FileErrors.of("read", path, e);
+        }
         return total;
     }
 
     @Override
     public void write(long offset, ByteBuffer source) throws IOException {
         long at = offset;
-try {
-while (source.hasRemaining()) {
-at += channel.write(source, at);
-}
-} catch (IOException e) {
-throw FileErrors.of("write", path, e);
-}
+        try {
+            while (source.hasRemaining()) {
+                at += channel.write(source, at);
+            }
+        } catch (IOException e) {
+            throw FileErrors.of("write", path, e);
+        }
     }
 
     @Override
     public void force() throws IOException {
-try {
-channel.force(false);
-} catch (IOException e) {
-throw FileErrors.of("fsync", path, e);
-}
+        try {
+            channel.force(false);
+        } catch (IOException e) {
+            throw FileErrors.of("fsync", path, e);
+        }
     }
 
     @Override
@@ -61,10 +61,10 @@ throw FileErrors.of("fsync", path, e);
 
     @Override
     public void close() throws IOException {
-try {
-channel.close();
-} catch (IOException e) {
-throw FileErrors.of("close", path, e);
-}
+        try {
+            channel.close();
+        } catch (IOException e) {
+            throw FileErrors.of("close", path, e);
+        }
     }
 }

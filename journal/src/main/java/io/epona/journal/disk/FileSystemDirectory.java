@@ -43,15 +43,18 @@ public final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new FileChannelDiskFile(directory.resolve(name), FileChannel.open(
+        return new FileChannelDiskFile(
                 directory.resolve(name),
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                newFileAttributes));
+                FileChannel.open(
+                        directory.resolve(name),
+                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                        newFileAttributes));
     }
 
     @Override
     public DiskFile openToRead(String name) throws IOException {
-        return new FileChannelDiskFile(directory.resolve(name), FileChannel.open(directory.resolve(name), StandardOpenOption.READ));
+        return new FileChannelDiskFile(
+                directory.resolve(name), FileChannel.open(directory.resolve(name), StandardOpenOption.READ));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.epona.broker.backup;
 
-import io.epona.logging.FileErrors;
 import io.epona.broker.backup.BackupSource.SnapshotLostException;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.logging.FileErrors;
 import io.epona.protocol.backup.BackupSnapshot;
 import java.io.IOException;
 import java.time.Instant;
@@ -66,7 +66,8 @@ public final class BackupWriter {
             return backup.list().contains(BackupManifest.FILE) ? BackupManifest.read(backup) : null;
         } catch (IOException e) {
             throw new IOException(
-                    FileErrors.describe(e) + " remedy=\"use another directory, or delete " + BackupManifest.FILE + "\"", e);
+                    FileErrors.describe(e) + " remedy=\"use another directory, or delete " + BackupManifest.FILE + "\"",
+                    e);
         }
     }
 

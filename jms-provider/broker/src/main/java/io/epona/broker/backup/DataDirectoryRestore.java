@@ -1,10 +1,10 @@
 package io.epona.broker.backup;
 
+import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.SegmentHeader;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,8 +39,12 @@ public final class DataDirectoryRestore {
     public static BackupSummary run(Path backup, Path data, BackupProgress progress) throws IOException {
         requireEmpty(data);
         Path unfinished = data.resolve(UNFINISHED);
-        Closeable lock = BackupDirectoryLock.lock(unfinished, "restore");
+        // The lock is not in the directory that is renamed: Windows renames none that has an open file.
+        DirectoryLock lock = BackupDirectoryLock.lock(data, "restore");
         try (lock) {
+            // Another restore may have finished between the first check and the lock.
+            requireEmpty(data);
+            new DurableFileOperations().createPrivate(unfinished);
             StorageDirectory journal = FileSystemDirectory.withPrivateFiles(unfinished);
             for (String name : journal.list()) {
                 if (SegmentHeader.isFileName(name) || name.endsWith(".tmp") || name.endsWith(".epc")) {
@@ -53,9 +57,11 @@ public final class DataDirectoryRestore {
                         + " usableBytes=" + journal.usableSpace());
             }
             BackupSummary summary = reader.restoreTo(journal);
-            // A broker may have started between the first check and the lock.
+            // A broker may have started before the directory was marked as unfinished.
             requireEmpty(data);
             new DurableFileOperations().rename(unfinished, data.resolve(JOURNAL));
+            // Whoever locks the directory from now on finds the journal, and so writes nothing.
+            lock.deleteFiles();
             return summary;
         }
     }

@@ -51,7 +51,7 @@ public final class RawJournalSegmentReader implements Closeable {
     private long windowOffset;
 
     private RawJournalSegmentReader(Path file, FileChannel channel, long base) throws IOException {
-this.file = file;
+        this.file = file;
         this.channel = channel;
         this.base = base;
         length = channel.size();

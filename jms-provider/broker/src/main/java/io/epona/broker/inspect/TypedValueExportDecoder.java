@@ -1,7 +1,7 @@
 package io.epona.broker.inspect;
 
-import io.epona.protocol.Protocol;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesDecoder;

@@ -1,11 +1,12 @@
 package io.epona.broker.offline;
 
-import io.epona.logging.FileErrors;
 import io.epona.broker.inspect.RawJournalSegmentReader;
 import io.epona.journal.JournalDamagedRange;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -177,7 +178,7 @@ public final class DamagedJournalAssembler {
         boolean isContinued = isFirst || previousEnd == segment.previousEnd();
         Path staged = staging.resolve(name(base));
         if (segment.isHeaderIntact() && !isOverlong && isContinued) {
-            Files.createSymbolicLink(staged, file.toRealPath());
+            link(staged, file);
         } else {
             String was = segment.isHeaderIntact() ? "is inconsistent with the other segments" : "is damaged";
             report(
@@ -236,7 +237,8 @@ public final class DamagedJournalAssembler {
             int length = (int) Math.min(to - base, MAX_SEGMENT_LENGTH);
             long end = previousRecordsEnd(base);
             Path staged = staging.resolve(name(base));
-FileErrors.naming("write", staged, () -> Files.write(staged, RawJournalSegmentReader.header(journalId, base, length, end)));
+            byte[] header = RawJournalSegmentReader.header(journalId, base, length, end);
+            FileErrors.naming("write", staged, () -> Files.write(staged, header));
             missing.add(name(base));
             previousBase = base;
             previousLength = length;
@@ -249,6 +251,15 @@ FileErrors.naming("write", staged, () -> Files.write(staged, RawJournalSegmentRe
     private static void overwriteHeader(Path file, byte[] header) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(header), 0);
+        }
+    }
+
+    private static void link(Path staged, Path file) throws IOException {
+        try {
+            Files.createSymbolicLink(staged, file.toRealPath());
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            // Windows requires a privilege for symbolic links, and some file systems have none.
+            Files.copy(file, staged);
         }
     }
 }

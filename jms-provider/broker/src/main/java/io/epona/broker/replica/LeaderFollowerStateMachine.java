@@ -1,6 +1,5 @@
 package io.epona.broker.replica;
 
-import io.epona.logging.FileErrors;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
@@ -11,6 +10,7 @@ import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.logging.AsyncLogger;
+import io.epona.logging.FileErrors;
 import io.epona.protocol.WaitTimeouts;
 import java.io.IOException;
 import java.nio.file.Path;

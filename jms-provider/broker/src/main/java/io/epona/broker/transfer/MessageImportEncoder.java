@@ -1,6 +1,5 @@
 package io.epona.broker.transfer;
 
-import java.util.regex.Pattern;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Durability;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Encodes messages from the fields of the export format. Not thread-safe. */
@@ -127,7 +127,8 @@ public final class MessageImportEncoder {
                 .expirationMs(fields.number("expiration", 0))
                 .deliveryTimeMs(fields.number("deliveryTime", 0));
         if (kind == BodyKind.NULL_VAL) {
-            buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte) Integer.parseInt(kindName));
+            buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte)
+                    Integer.parseInt(kindName));
         }
         encoder.putDestination(texts[0], 0, texts[0].length)
                 .putMessageId(texts[1], 0, texts[1].length)

@@ -1,7 +1,7 @@
 package io.epona.broker.users;
 
-import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DurableFileOperations;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -48,7 +48,7 @@ final class SecretFileEditor {
             FileChannel locked = lock.lockedFile();
             byte[] content = edit.apply(read(target, locked));
             if (content != null && locked != null) {
-                overwrite(locked, content);
+                overwrite(target, locked, content);
             } else if (content != null) {
                 replace(target, content);
             }
@@ -135,18 +135,20 @@ final class SecretFileEditor {
 
     private static void overwrite(Path file, byte[] content) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-overwrite(channel, content);
-} catch (IOException e) {
-throw FileErrors.of("write", file, e);
-}
+            overwrite(file, channel, content);
+        }
     }
 
     /** Truncates last, so that the file is never empty. */
-    private static void overwrite(FileChannel file, byte[] content) throws IOException {
+    private static void overwrite(Path path, FileChannel file, byte[] content) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(content);
-        while (bytes.hasRemaining()) {
-            file.write(bytes, bytes.position());
+        try {
+            while (bytes.hasRemaining()) {
+                file.write(bytes, bytes.position());
+            }
+            file.truncate(content.length).force(true);
+        } catch (IOException e) {
+            throw FileErrors.of("write", path, e);
         }
-        file.truncate(content.length).force(true);
     }
 }

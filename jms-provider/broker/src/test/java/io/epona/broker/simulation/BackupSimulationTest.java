@@ -122,7 +122,7 @@ class BackupSimulationTest implements BackupProgress {
         send(60);
         target.leaveRoom(40L * BODY_LENGTH);
 
-        assertFails("cannot write", this::backUp);
+        assertFails("No space left on device", this::backUp);
 
         assertEquals(10, verify(target.directory()));
         target.leaveRoom(Long.MAX_VALUE);

@@ -1,8 +1,8 @@
 package io.epona.server.certificate;
 
 import io.epona.broker.users.FileEditLock;
-import io.epona.logging.FileErrors;
 import io.epona.journal.disk.DurableFileOperations;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -125,8 +125,8 @@ final class TestCertificateAuthority {
         try (InputStream in = Files.newInputStream(file)) {
             keys.load(in, KeytoolRunner.PASSWORD.toCharArray());
         } catch (IOException e) {
-throw FileErrors.of("read", file, e);
-}
+            throw FileErrors.of("read", file, e);
+        }
         return keys;
     }
 

@@ -1,7 +1,7 @@
 package io.epona.server.cluster;
 
-import io.epona.logging.FileErrors;
 import io.epona.cluster.NodeToStandaloneConverter;
+import io.epona.logging.FileErrors;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;

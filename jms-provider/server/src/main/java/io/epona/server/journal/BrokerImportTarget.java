@@ -1,8 +1,7 @@
 package io.epona.server.journal;
 
-import io.epona.protocol.Protocol;
-import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.queue.QueueEntryDeadlines;
 import io.epona.broker.transfer.BrokerDefinitions;
 import io.epona.broker.transfer.DefinitionsPlan;
 import io.epona.broker.transfer.DestinationDefinition;
@@ -19,6 +18,7 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.protocol.Protocol;
 import io.epona.server.definition.BrokerDefinitionsClient;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.CommandErrorReporter;

@@ -1,7 +1,5 @@
 package io.epona.server.journal;
 
-import java.io.StringReader;
-import java.io.Reader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.epona.broker.transfer.ExportedBrokerState;
 import io.epona.broker.transfer.InvalidImportException;
@@ -9,6 +7,8 @@ import io.epona.protocol.text.TextLineReader;
 import io.epona.server.text.JsonObjectParser;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
 import java.io.UTFDataFormatException;
 import java.util.Map;
 import java.util.Objects;

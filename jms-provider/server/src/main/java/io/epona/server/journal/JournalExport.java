@@ -1,6 +1,5 @@
 package io.epona.server.journal;
 
-import java.io.UncheckedIOException;
 import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.broker.inspect.OfflineMessageReader;
 import io.epona.broker.offline.DamageTolerantJournal;
@@ -18,6 +17,7 @@ import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.logging.FileErrors;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.PrivateFileModes;
+import io.epona.logging.FileErrors;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;

@@ -1,9 +1,9 @@
 package io.epona.server.shell;
 
-import java.io.UncheckedIOException;
 import io.epona.logging.FileErrors;
 import io.epona.server.TypoCorrection;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Collection;
@@ -47,7 +47,11 @@ public final class CommandErrorReporter {
             // A running broker deletes its oldest segments.
             return "segment was deleted while the command was running, run it again: file=" + missing.getFile();
         }
-        String message = FileErrors.describe(e instanceof UncheckedIOException && e.getMessage().equals(e.getCause().toString()) ? e.getCause() : e);
+        String message = FileErrors.describe(
+                e instanceof UncheckedIOException
+                                && e.getMessage().equals(e.getCause().toString())
+                        ? e.getCause()
+                        : e);
         // A failure such as "journal has failed" does not repeat the file error behind it.
         for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof FileSystemException file && !message.contains(String.valueOf(file.getFile()))) {

@@ -16,7 +16,8 @@ class CommandErrorReporterTest {
     @Test
     void shouldDescribeAFileErrorWhoseMessageIsOnlyThePath() {
         assertEquals(
-                "cannot access: file=orders.txt cause=No such file or directory", CommandErrorReporter.cause(new NoSuchFileException("orders.txt")));
+                "cannot access: file=orders.txt cause=No such file or directory",
+                CommandErrorReporter.cause(new NoSuchFileException("orders.txt")));
     }
 
     @Test

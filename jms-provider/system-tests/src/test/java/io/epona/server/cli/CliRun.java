@@ -8,6 +8,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +21,11 @@ import org.slf4j.LoggerFactory;
 public record CliRun(int exitCode, List<String> out, List<String> err) {
     /** @param input all of its standard input */
     public static CliRun run(String input, String... arguments) {
+        return run(FileSystems.getDefault(), input, arguments);
+    }
+
+    /** Likewise, with the paths among the arguments in another file system. */
+    public static CliRun run(FileSystem files, String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
         CliStandardStreams streams =
@@ -27,6 +35,7 @@ public record CliRun(int exitCode, List<String> out, List<String> err) {
         Level level = logger.getLevel();
         try {
             int exitCode = EponaCli.commandLine(streams, arguments)
+                    .registerConverter(Path.class, files::getPath)
                     .setErr(new InertLineWriter(err, false))
                     .execute(arguments);
             return new CliRun(

@@ -51,7 +51,9 @@ class FileErrorsTest {
         CliRun run = CliRun.run(
                 "",
                 Stream.of(command.split(" "))
-                        .map(word -> word.startsWith("@") ? directory.resolve(word.substring(1)).toString() : word)
+                        .map(word -> word.startsWith("@")
+                                ? directory.resolve(word.substring(1)).toString()
+                                : word)
                         .toArray(String[]::new));
 
         assertNotEquals(0, run.exitCode());
@@ -69,7 +71,10 @@ class FileErrorsTest {
 
         BrokerStartException refused = assertThrows(
                 BrokerStartException.class,
-                () -> EponaBroker.builder().dataDirectory(directory.resolve("data")).port(0).start());
+                () -> EponaBroker.builder()
+                        .dataDirectory(directory.resolve("data"))
+                        .port(0)
+                        .start());
 
         assertNames("open", "data/journal/journal.lock", refused.getMessage());
     }

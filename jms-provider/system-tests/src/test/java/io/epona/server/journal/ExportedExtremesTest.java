@@ -3,7 +3,6 @@ package io.epona.server.journal;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerStartException;
@@ -19,10 +18,8 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
-import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
-import jakarta.jms.Queue;
 import jakarta.jms.XAJMSContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +51,10 @@ class ExportedExtremesTest {
     private Path directory;
 
     private EponaBroker start(String name) throws BrokerStartException {
-        return EponaBroker.builder().dataDirectory(directory.resolve(name)).port(0).start();
+        return EponaBroker.builder()
+                .dataDirectory(directory.resolve(name))
+                .port(0)
+                .start();
     }
 
     private String at(String name) {
@@ -143,7 +143,8 @@ class ExportedExtremesTest {
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
             context.setClientID(longest);
-            context.createDurableConsumer(context.createTopic(longest), ODD_NAME, "a <> '\n\u0000'", false).close();
+            context.createDurableConsumer(context.createTopic(longest), ODD_NAME, "a <> '\n\u0000'", false)
+                    .close();
             context.createProducer()
                     .setProperty("a", "")
                     .send(context.createTopic(longest), ALL_CHARACTERS)
@@ -151,7 +152,12 @@ class ExportedExtremesTest {
                     .send(context.createQueue(ODD_NAME), oddMessage(context));
             admin.setQueueProperties(longest, true, Map.of("deadLetterQueue", longest, "pauseReason", ODD_NAME));
             admin.createSchedule(new Schedule(
-                    ODD_NAME, "0 3 29 2 *", ZoneId.of("-09:30"), "queue://" + longest, "\u0000\r\n", Map.of("a", "\n")));
+                    ODD_NAME,
+                    "0 3 29 2 *",
+                    ZoneId.of("-09:30"),
+                    "queue://" + longest,
+                    "\u0000\r\n",
+                    Map.of("a", "\n")));
         }
 
         transfer();
@@ -218,7 +224,9 @@ class ExportedExtremesTest {
         assertSucceeds(CliRun.run("", "journal", "export", at("copy"), "--file", at("second")));
 
         assertEquals(-1, Files.mismatch(directory.resolve("running"), directory.resolve("second")));
-        assertTrue(Files.readString(directory.resolve("second")).contains("\"sequence\":" + (1L << 31)));
+        assertTrue(
+                Files.readString(directory.resolve("second")).contains("\"sequence\":" + (1L << 31 | 1)),
+                "part 1 is spent");
         try (EponaBroker broker = start("copy");
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
                 XAJMSContext context = new EponaXAConnectionFactory(broker.uri()).createXAContext()) {

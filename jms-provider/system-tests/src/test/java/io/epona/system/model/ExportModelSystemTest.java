@@ -1,6 +1,5 @@
 package io.epona.system.model;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import io.epona.testing.model.ModelViolation;
 import io.epona.testing.scenario.ModelTestRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,8 +61,8 @@ class ExportModelSystemTest {
 
     private static void requireSameExport(List<String> exported, Path imported) {
         List<String> first = comparable(exported);
-        List<String> second = comparable(
-                CliRun.run("", "journal", "export", imported.toString(), "--history").out());
+        List<String> second = comparable(CliRun.run("", "journal", "export", imported.toString(), "--history")
+                .out());
         ModelViolation.unless(
                 first.equals(second),
                 "import differs from its export",
@@ -71,7 +71,10 @@ class ExportModelSystemTest {
 
     /** A due time is exported only while it lies ahead, and the clock runs between two exports. */
     private static List<String> comparable(List<String> lines) {
-        return lines.stream().map(line -> line.replaceAll(",\"dueTime\":\\d+", "")).sorted().toList();
+        return lines.stream()
+                .map(line -> line.replaceAll(",\"dueTime\":\\d+", ""))
+                .sorted()
+                .toList();
     }
 
     private static List<String> without(List<String> lines, List<String> others) {
