@@ -12,6 +12,7 @@ import io.aeron.cluster.service.RecoveryState;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.StaticDelayGenerator;
 import io.aeron.driver.ThreadingMode;
+import io.epona.cluster.clock.SteadyClock;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +40,11 @@ final class AeronAgentLauncher {
     /** The minimum time for which a starting node waits for a missing one. */
     private static final long MIN_CANVASS_MS = 5_000;
 
-    /** The agents share a thread, so none can miss another; but a paused process must not look as if they had. */
-    private static final Duration LIVENESS_TIMEOUT = Duration.ofHours(1);
+    /**
+     * The agents share a thread, so none can miss another. But they watch each other by the wall clock, and neither a paused
+     * process nor a step of that clock must look as if they had.
+     */
+    private static final Duration LIVENESS_TIMEOUT = Duration.ofDays(36_500);
 
     /** The end of the log reaches the others with a heartbeat; without it they would wait for their timeout. */
     private static final long SHUTDOWN_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -55,6 +59,7 @@ final class AeronAgentLauncher {
     private final AeronAgentLoop loop;
     private final AeronErrorLogger errors;
     private final String memory;
+    private final SteadyClock clock = new SteadyClock();
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<Aeron> clients = new ArrayList<>();
     private MediaDriver driver;
@@ -144,6 +149,7 @@ final class AeronAgentLauncher {
                 .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "archive errors"))
                 .aeronDirectoryName(memory)
                 .archiveDir(RaftLogStartupRepair.archive(settings.directory()).toFile())
+                .epochClock(clock)
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.INVOKER)
                 .controlChannel(udp(settings.own().archive()))
@@ -211,6 +217,7 @@ final class AeronAgentLauncher {
                 .ownsAeronClient(true)
                 .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "consensus errors"))
                 .useAgentInvoker(true)
+                .clusterClock(clock)
                 .aeronDirectoryName(memory)
                 .clusterDir(RaftLogStartupRepair.agreement(settings.directory()).toFile())
                 .clusterMemberId(settings.node())

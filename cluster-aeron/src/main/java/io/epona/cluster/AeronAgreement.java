@@ -5,10 +5,12 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.PeerClocks;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.cluster.NodeStateForJoin.Phase;
+import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
@@ -22,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemEpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +44,8 @@ public final class AeronAgreement implements Agreement {
     private final Supplier<Map<String, Integer>> commonSettings;
     private final ClusterSocketFactory network;
     private final PeerStatusPoller peers;
+    private final EpochClock clock;
+    private final PeerClockPoller clocks;
     private final ClusterNodeCounters counters = new ClusterNodeCounters();
     private final Self self = new Self();
 
@@ -70,7 +76,13 @@ public final class AeronAgreement implements Agreement {
      * @throws IllegalArgumentException if a certificate file cannot be used
      */
     public AeronAgreement(ClusterSettings settings, Supplier<Map<String, Integer>> commonSettings) {
+        this(settings, commonSettings, SystemEpochClock.INSTANCE);
+    }
+
+    AeronAgreement(ClusterSettings settings, Supplier<Map<String, Integer>> commonSettings, EpochClock clock) {
         requireJvmFlags();
+        this.clock = clock;
+        clocks = new PeerClockPoller(clock);
         this.settings = settings;
         this.commonSettings = commonSettings;
         network = new ClusterSocketFactory(settings);
@@ -113,6 +125,12 @@ public final class AeronAgreement implements Agreement {
         context = opened;
         port = PeerRequestServer.open(settings.own(), network, self);
         watch.start();
+        for (int node = 0; node < settings.members().size(); node++) {
+            ClusterMember member = settings.members().get(node);
+            if (node != settings.node()) {
+                clocks.start(node, () -> peers.connect(member));
+            }
+        }
         if (!network.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(
                     "whoever reaches this node's cluster ports can read and change all messages; {}: member={}",
@@ -160,6 +178,21 @@ public final class AeronAgreement implements Agreement {
         return self.membership()
                 .filter(current -> current.isStalled(durationMs))
                 .isPresent();
+    }
+
+    /** Reloads changed certificate files, and so may block. Returns why they are not in force, or an empty string. */
+    public String reloadError() {
+        return network.reloadError();
+    }
+
+    @Override
+    public EpochClock clock() {
+        return clock;
+    }
+
+    @Override
+    public PeerClocks peerClocks() {
+        return clocks.clocks();
     }
 
     @Override
@@ -241,6 +274,16 @@ public final class AeronAgreement implements Agreement {
         }
 
         @Override
+        public long timeMs() {
+            return clock.time();
+        }
+
+        @Override
+        public Map<Integer, Long> clockOffsetsMs() {
+            return clocks.offsetsMs(settings.node());
+        }
+
+        @Override
         public void scrub() {
             membership().ifPresent(current -> current.scrub().request());
         }
@@ -272,6 +315,7 @@ public final class AeronAgreement implements Agreement {
                     cause -> LOGGER.warn("node cannot be closed: cause={}", cause.toString()),
                     port,
                     peers,
+                    clocks,
                     watch,
                     lock);
         }

@@ -36,18 +36,21 @@ final class ClusterSocketFactory {
         this.settings = settings;
         TlsFiles files = settings.network().tls();
         try {
-            if (files != null) {
-                InterNodeTls.requireCertificateFor(settings.own().host(), files);
-            }
             tls = files == null
                     ? null
                     : new InterNodeTls(
                             files,
+                            settings.own().host(),
                             settings.members().stream().map(ClusterMember::host).toList());
         } catch (TlsException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
         protection = files == null ? null : new ClusterDatagramCipher(settings.node(), isTlsRequired());
+    }
+
+    /** See {@link InterNodeTls#reloadError}. */
+    String reloadError() {
+        return tls == null ? "" : tls.reloadError();
     }
 
     boolean isTlsRequired() {

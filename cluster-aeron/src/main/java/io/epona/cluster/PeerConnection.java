@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.logging.FileErrors;
@@ -16,13 +17,14 @@ import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A connection to another node's {@link PeerRequestServer}. For one thread. */
-final class PeerConnection implements AutoCloseable {
+final class PeerConnection implements PeerClockPoller.Connection {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerConnection.class);
 
     /** A paused process accepts the connection and does not respond. */
@@ -117,6 +119,12 @@ final class PeerConnection implements AutoCloseable {
             protection.orElseThrow().readKey(in);
         }
         return Optional.of(report);
+    }
+
+    @Override
+    public OptionalLong timeMs() throws IOException {
+        boolean isKnown = request(PeerRequestServer.ASK_CLOCK).readInt() == PeerRequestServer.CLOCK_MARK;
+        return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
     /** Copies the node's files into the draft, and returns how far they reach in the Raft log. */

@@ -4,6 +4,7 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.cluster.clock.ClockOffsetMonitor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class PeerHealthMonitor implements AutoCloseable {
     private final ReplicaConsistencyChecker checks;
     private final FormatVersionNegotiator formats;
     private final ClusterWarningLogger warnings = new ClusterWarningLogger();
+    private final ClockOffsetMonitor clockOffset = new ClockOffsetMonitor();
     private final ChangedConditionLogger trouble = new ChangedConditionLogger();
     private volatile ClusterNodeHealth health = ClusterNodeHealth.UNKNOWN;
     private volatile String alarm = "";
@@ -41,6 +43,9 @@ final class PeerHealthMonitor implements AutoCloseable {
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
         Optional<ClusterView> view();
+
+        /** How far each known clock is ahead of the median, by node. */
+        Map<Integer, Long> clockOffsetsMs();
     }
 
     /** @param settings for each key that must be the same on all nodes, a hash of its value */
@@ -107,6 +112,9 @@ final class PeerHealthMonitor implements AutoCloseable {
         ClusterMembershipRunner membership = current.get();
         if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
+        }
+        if (clockOffset.run(view, node.clockOffsetsMs(), System.nanoTime())) {
+            membership.stepDown();
         }
         disk.run(membership, own, reports, view);
         checks.run(membership, head, reports, view);

@@ -50,6 +50,12 @@ final class PeerRequestServer implements AutoCloseable {
     /** Makes the following reports on this connection include the replication status. The response is a report's mark. */
     static final int ASK_REPLICATION = 7;
 
+    /** The response is {@link #CLOCK_MARK} and the wall clock in milliseconds. The connection stays open. */
+    static final int ASK_CLOCK = 8;
+
+    /** No node number, with which the response of an earlier release begins. */
+    static final int CLOCK_MARK = 0x434C434B;
+
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerRequestServer.class);
     private static final int REQUEST_TIMEOUT_MS = 10_000;
     private static final int MAX_CALLERS = 32;
@@ -69,6 +75,9 @@ final class PeerRequestServer implements AutoCloseable {
         ResyncPinnedFiles pin() throws IOException;
 
         void scrub();
+
+        /** This machine's wall clock. */
+        long timeMs();
     }
 
     private PeerRequestServer(ServerSocket server, ClusterSocketFactory network, Node node) {
@@ -168,6 +177,10 @@ final class PeerRequestServer implements AutoCloseable {
                     out.writeInt(NodeStatusReport.MARK);
                 }
                 case ASK_FILES -> give(caller, out);
+                case ASK_CLOCK -> {
+                    out.writeInt(CLOCK_MARK);
+                    out.writeLong(node.timeMs());
+                }
                 case ASK_SCRUB -> node.scrub();
                 case ASK_HEALTH ->
                     node.report(NodeStatusReport.Query.NONE).health().write(out);
@@ -176,7 +189,7 @@ final class PeerRequestServer implements AutoCloseable {
                 default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
             }
             out.flush();
-        } while (request == ASK_REPORT || request == ASK_REPLICATION);
+        } while (request == ASK_REPORT || request == ASK_REPLICATION || request == ASK_CLOCK);
     }
 
     private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated, boolean hasReplication)

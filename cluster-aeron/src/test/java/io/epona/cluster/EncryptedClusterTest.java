@@ -8,6 +8,7 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.net.InterNodeTls;
 import io.epona.cluster.net.UdpReachabilityProbe;
+import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -108,8 +109,8 @@ class EncryptedClusterTest {
     @Test
     void shouldRejectATrustedCertificateOfANonMember() throws Exception {
         TlsFiles files = certificate("application", "dns:application.example");
-        assertThrows(IllegalArgumentException.class, () -> InterNodeTls.requireCertificateFor("node0.example", files));
-        InterNodeTls tls = new InterNodeTls(files, List.of("node0.example"));
+        assertThrows(TlsException.class, () -> InterNodeTls.context(files, "node0.example"));
+        InterNodeTls tls = new InterNodeTls(files, "application.example", List.of("node0.example"));
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket caller = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket accepted = server.accept()) {

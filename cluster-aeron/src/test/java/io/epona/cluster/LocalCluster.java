@@ -1,5 +1,9 @@
 package io.epona.cluster;
 
+import org.agrona.concurrent.SystemEpochClock;
+import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
@@ -43,7 +47,9 @@ final class LocalCluster implements AutoCloseable {
             IntStream.range(0, MAX_NODES).map(node -> Ports.next()).toArray();
     private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
     private final AeronAgreement[] agreements = new AeronAgreement[MAX_NODES];
+    private final AtomicLongArray clocksAheadMs = new AtomicLongArray(MAX_NODES);
     private int size = 3;
+    private UnaryOperator<BrokerBuilder> brokerSettings = UnaryOperator.identity();
     private NetworkSettings network = NetworkSettings.DEFAULT;
 
     LocalCluster(Path directory) {
@@ -57,6 +63,15 @@ final class LocalCluster implements AutoCloseable {
 
     void setNetwork(NetworkSettings settings) {
         network = settings;
+    }
+
+    void setBrokerSettings(UnaryOperator<BrokerBuilder> settings) {
+        brokerSettings = settings;
+    }
+
+    /** Also affects a running node. */
+    void setClockAhead(int node, long aheadMs) {
+        clocksAheadMs.set(node, aheadMs);
     }
 
     /** Gives a member other ports, for the nodes that start from now on. */
@@ -86,8 +101,8 @@ final class LocalCluster implements AutoCloseable {
                     .resumeGraceMs(0)
                     .scrubRate(0)
                     .journal(journal -> journal.segmentLength(4 * MIB));
-            agreements[node] = new AeronAgreement(settings(node));
-            nodes[node] = BrokerNode.start(broker, agreements[node], serving -> {});
+            agreements[node] = new AeronAgreement(settings(node), Map::of, () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
+            nodes[node] = BrokerNode.start(brokerSettings.apply(broker), agreements[node], serving -> {});
         }
     }
 
@@ -145,7 +160,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private String uri() {
+    String uri() {
         return IntStream.range(0, size)
                 .mapToObj(node -> "127.0.0.1:" + ports[node])
                 .collect(Collectors.joining(",", "epona://", "?connectTimeoutMs=60000"));

@@ -1,17 +1,19 @@
 package io.epona.cluster.net;
 
 import io.epona.protocol.tls.CertificateSubjectNames;
+import io.epona.protocol.tls.CertificateUsage;
+import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.net.ssl.SSLContext;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -23,27 +25,63 @@ public final class InterNodeTls {
 
     private static final String[] VERSIONS = {"TLSv1.3"};
 
-    private final SSLContext context;
+    private final ReloadingSslContext context;
     private final List<String> memberHosts;
 
-    /** @throws TlsException if one of the files cannot be used */
-    public InterNodeTls(TlsFiles files, List<String> memberHosts) throws TlsException {
-        context = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED).context();
+    /**
+     * @param host this node's, in {@code cluster.members}
+     * @throws TlsException if one of the files cannot be used
+     */
+    public InterNodeTls(TlsFiles files, String host, List<String> memberHosts) throws TlsException {
+        context = context(files, host);
         this.memberHosts = memberHosts;
     }
 
     /**
-     * Checks a node's own certificate, since only the other nodes would notice that it is for another host.
-     *
-     * @throws IllegalArgumentException if it is
+     * Reads a node's files, and checks them now and on each reload as the other nodes will. Only those would notice otherwise,
+     * and only at their next connection.
      */
-    public static void requireCertificateFor(String host, TlsFiles files) throws TlsException {
-        List<String> names = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED).hosts();
-        if (names.stream().noneMatch(name -> matches(name, bare(host)))) {
-            throw new IllegalArgumentException(
-                    "cluster.tls.certificate is not for this node's host in cluster.members: host=" + host + " names="
-                            + names + " file=" + files.certificate());
+    public static ReloadingSslContext context(TlsFiles files, String host) throws TlsException {
+        return new ReloadingSslContext(new ServerTls(files, ServerTls.ClientCertificates.REQUIRED), (former, read) -> {
+            X509Certificate own = read.chain().get(0);
+            List<String> names = CertificateSubjectNames.hosts(own);
+            if (names.stream().noneMatch(name -> CertificateSubjectNames.matches(name, bare(host)))) {
+                throw new CertificateException(
+                        "cluster.tls.certificate is not for this node's host in cluster.members: host=" + host
+                                + " names=" + names);
+            }
+            CertificateUsage.SERVER.require(own);
+            CertificateUsage.CLIENT.require(own);
+            // The node's own CAs stand for those of its peers, unless each trusts only the others' certificates.
+            if (former != null && isIssuerTrusted(former)) {
+                checkTrusted(read);
+            }
+        });
+    }
+
+    /** Also if the certificate in force has expired. */
+    private static boolean isIssuerTrusted(ReloadingSslContext.Content content) {
+        return Stream.of(content.trust().getAcceptedIssuers())
+                .anyMatch(authority -> content.chain().stream()
+                        .anyMatch(each -> each.equals(authority)
+                                || each.getIssuerX500Principal().equals(authority.getSubjectX500Principal())));
+    }
+
+    private static void checkTrusted(ReloadingSslContext.Content content) throws CertificateException {
+        X509Certificate[] chain = content.chain().toArray(X509Certificate[]::new);
+        try {
+            // The key exchange of TLS 1.3 has no name.
+            content.trust().checkServerTrusted(chain, "UNKNOWN");
+            content.trust().checkClientTrusted(chain, "UNKNOWN");
+        } catch (CertificateException e) {
+            throw new CertificateException(
+                    "cluster.tls.trust rejects this node's own certificate: " + e.getMessage(), e);
         }
+    }
+
+    /** See {@link ReloadingSslContext#reloadError}. */
+    public String reloadError() {
+        return context.reloadError();
     }
 
     /** Completes the handshake with a member, whose certificate must be for its host. */
@@ -72,7 +110,7 @@ public final class InterNodeTls {
                 (X509Certificate) secure.getSession().getPeerCertificates()[0]);
         for (String host : memberHosts) {
             for (String name : names) {
-                if (matches(name, bare(host))) {
+                if (CertificateSubjectNames.matches(name, bare(host))) {
                     return secure;
                 }
             }
@@ -82,14 +120,5 @@ public final class InterNodeTls {
 
     private static String bare(String host) {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-    }
-
-    private static boolean matches(String name, String host) {
-        if (name.contains(":") && host.contains(":")) {
-            // IPv6 addresses have several spellings. Literals are not looked up.
-            return new InetSocketAddress(name, 0).equals(new InetSocketAddress(host, 0));
-        }
-        int dot = host.indexOf('.');
-        return name.equalsIgnoreCase(host) || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot));
     }
 }

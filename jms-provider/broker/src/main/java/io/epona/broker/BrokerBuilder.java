@@ -6,13 +6,15 @@ import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
+import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
-import io.epona.protocol.tls.TlsReloadCheck;
+import io.epona.protocol.tls.TlsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +50,8 @@ public final class BrokerBuilder {
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
     private LeaderFollowerStateMachine replica;
+    private FollowerAccessControl nodeUsers;
+    private ReloadingSslContext nodeTls;
 
     BrokerBuilder() {}
 
@@ -303,9 +307,23 @@ public final class BrokerBuilder {
     }
 
     /** Makes the broker serve only while this node is the cluster's leader. Starting blocks until then. */
-    BrokerBuilder replica(LeaderFollowerStateMachine node) {
+    BrokerBuilder replica(LeaderFollowerStateMachine node, FollowerAccessControl users) {
         replica = node;
+        nodeUsers = users;
+        nodeTls = null;
         return this;
+    }
+
+    /** The users of a node's last valid files; empty for a single broker. */
+    Optional<Users> nodeUsers() {
+        return Optional.ofNullable(nodeUsers).flatMap(FollowerAccessControl::current);
+    }
+
+    /** Null without TLS. The successive brokers of a node share one, so that it outlasts files that have become unusable. */
+    ReloadingSslContext tlsContext() throws TlsException {
+        ReloadingSslContext context = nodeTls != null || tls == null ? nodeTls : new ReloadingSslContext(tls);
+        nodeTls = replica == null ? null : context;
+        return context;
     }
 
     /** Returns null for a single broker. */
@@ -352,11 +370,8 @@ public final class BrokerBuilder {
         return this;
     }
 
-    /** Returns the added checks, and one of the TLS files. */
     List<Supplier<String>> reloadChecks() {
-        List<Supplier<String>> all = new ArrayList<>(reloadChecks);
-        tls().map(TlsReloadCheck::new).ifPresent(all::add);
-        return all;
+        return List.copyOf(reloadChecks);
     }
 
     Optional<ServerTls> tls() {

@@ -30,9 +30,9 @@ public final class BrokerNode implements AutoCloseable {
     private volatile Throwable failure;
 
     private BrokerNode(BrokerBuilder settings, LeaderFollowerStateMachine replica, Consumer<EponaBroker> onServing) {
-        this.settings = settings.replica(replica);
         this.replica = replica;
         this.users = new FollowerAccessControl(settings);
+        this.settings = settings.replica(replica, users);
         this.onServing = onServing;
     }
 

@@ -23,6 +23,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
+import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import java.io.IOException;
@@ -59,7 +60,7 @@ public final class EponaBroker implements AutoCloseable {
     private final CountDownLatch end = new CountDownLatch(1);
     private final Budgets budgets;
     private final BrokerTransport transport;
-    private final ReloadErrorMonitor reloadErrors;
+    private final ReloadErrorMonitor reloadErrors = new ReloadErrorMonitor();
 
     private volatile Journal journal;
     /** Null if there is no users file. */
@@ -73,7 +74,6 @@ public final class EponaBroker implements AutoCloseable {
         this.settings = settings;
         this.budgets = settings.budgets();
         this.transport = new BrokerTransport(budgets, settings.tls().isPresent(), this::onFailed);
-        this.reloadErrors = new ReloadErrorMonitor(settings.reloadChecks());
     }
 
     /**
@@ -98,7 +98,8 @@ public final class EponaBroker implements AutoCloseable {
     private void open() throws BrokerStartException {
         rejectNodeDirectory();
         rejectUnrestoredDirectory();
-        SSLContext tls = settings.tls().isPresent() ? tls(settings.tls().get()) : null;
+        ReloadingSslContext tls = tlsContext();
+        reloadErrors.start(settings.reloadChecks(), tls);
         if (settings.isDurable() && settings.durability() == Durability.MEMORY) {
             LOGGER.warn(
                     "confirmations do not wait for the disk, a crash can lose confirmed messages: directory={} durability={}",
@@ -114,6 +115,7 @@ public final class EponaBroker implements AutoCloseable {
             }
             if (settings.replica() != null) {
                 core.limitFormatTo(settings.replica()::commonEffectsVersion);
+                core.resumeNumbersAfter(settings.replica().formerLeaderMs());
                 core.attach(settings.replica().consensus());
             }
             if (access != null) {
@@ -187,9 +189,9 @@ public final class EponaBroker implements AutoCloseable {
         }
     }
 
-    private static SSLContext tls(ServerTls tls) throws BrokerStartException {
+    private ReloadingSslContext tlsContext() throws BrokerStartException {
         try {
-            return tls.context();
+            return settings.tlsContext();
         } catch (TlsException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
         }
@@ -229,7 +231,7 @@ public final class EponaBroker implements AutoCloseable {
                     file.get(),
                     settings.rights().orElse(null),
                     settings.anonymous().orElse(false));
-            return new UsersAndPermissionsReloader(files, transport);
+            return new UsersAndPermissionsReloader(files, settings::nodeUsers, transport);
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
         }

@@ -1,5 +1,7 @@
 package io.epona.broker;
 
+import io.epona.protocol.tls.ReloadingSslContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,8 +25,15 @@ final class ReloadErrorMonitor implements AutoCloseable {
     });
     private volatile List<String> polled = List.of();
 
-    /** @param checks each returns an error, or an empty string */
-    ReloadErrorMonitor(List<Supplier<String>> checks) {
+    /**
+     * @param others each returns an error, or an empty string
+     * @param tls null for none
+     */
+    void start(List<Supplier<String>> others, ReloadingSslContext tls) {
+        List<Supplier<String>> checks = new ArrayList<>(others);
+        if (tls != null) {
+            checks.add(tls::reloadError);
+        }
         if (!checks.isEmpty()) {
             thread.scheduleWithFixedDelay(
                     () -> polled = checks.stream().map(Supplier::get).toList(),

@@ -7,6 +7,7 @@ import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -14,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reloads users and permissions, on request and when their files change. An invalid file changes nothing. Thread-safe.
@@ -32,6 +34,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
     private static final String BY_REQUEST = "request";
 
     private final UserAndPermissionFiles files;
+    private final Supplier<Optional<Users>> lastValid;
     private final BrokerEventLoop loop;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread looking = new Thread(task, "epona-access");
@@ -49,13 +52,23 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
     /**
      * Reads the files for the first time.
      *
-     * @throws IllegalArgumentException if a file is unreadable or invalid; the message names the file and line
+     * @param lastValid what a cluster node has in force. It starts a broker after each loss of leadership, and must neither
+     *     end then because of a failed reload, nor return to older users.
+     * @throws IllegalArgumentException if a file is unreadable or invalid, and none was valid before; the message names the
+     *     file and line
      */
-    UsersAndPermissionsReloader(UserAndPermissionFiles files, BrokerEventLoop loop) {
+    UsersAndPermissionsReloader(
+            UserAndPermissionFiles files, Supplier<Optional<Users>> lastValid, BrokerEventLoop loop) {
+        this.lastValid = lastValid;
         this.files = files;
         this.loop = loop;
         readStamp = files.stamp();
-        users = files.read();
+        try {
+            users = files.read();
+        } catch (IllegalArgumentException e) {
+            users = lastValid.get().orElseThrow(() -> e);
+            error = e.getMessage();
+        }
         PermissionChangeAuditor.noteStart(users);
     }
 
@@ -81,8 +94,8 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
      * months.
      */
     synchronized void catchUp() {
-        if (!files.stamp().equals(readStamp)) {
-            reload(BY_FILE);
+        if (!files.stamp().equals(readStamp) && reload(BY_FILE) != null) {
+            lastValid.get().ifPresent(valid -> applyAsync(valid, BY_FILE));
         }
     }
 
@@ -128,6 +141,10 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
     }
 
     private void apply(Users read, String trigger) throws InterruptedException, ExecutionException, TimeoutException {
+        applyAsync(read, trigger).get(LOOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<Void> applyAsync(Users read, String trigger) {
         CompletableFuture<Void> isInForce = new CompletableFuture<>();
         loop.schedule(0, () -> {
             // Audit here, because the change takes effect even if the caller has stopped waiting.
@@ -136,7 +153,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
             users = read;
             isInForce.complete(null);
         });
-        isInForce.get(LOOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return isInForce;
     }
 
     /** Reloads without blocking the caller. */

@@ -152,6 +152,34 @@ class ArchiveTest {
     }
 
     @Test
+    void shouldSurviveAReloadSignalInTheLauncher() throws IOException, InterruptedException {
+        assertEquals(List.of("started"), signalTheLauncher("HUP"));
+    }
+
+    @Test
+    void shouldStopWithSuccessInTheLauncher() throws IOException, InterruptedException {
+        assertEquals(List.of(), signalTheLauncher("TERM"));
+    }
+
+    /** A stand-in for Java sends the signal when the launcher asks for its version. Returns the output of a successful run. */
+    private List<String> signalTheLauncher(String signal) throws IOException, InterruptedException {
+        Path bin = Files.createDirectories(scratch.resolve("jdk/bin"));
+        Path java = Files.writeString(bin.resolve("java"), """
+                #!/bin/sh
+                [ "$1" = -version ] || { echo started; exit; }
+                kill -$SIGNAL $LAUNCHER
+                echo 'openjdk version "17.0.2"' >&2
+                """);
+        assertTrue(java.toFile().setExecutable(true));
+        Map<String, String> variables = Map.of("JAVA_HOME", bin.getParent().toString(), "SIGNAL", signal);
+        try (ShellCommand launcher =
+                ShellCommand.start(scratch, variables, "sh", "-c", "LAUNCHER=$$ exec \"$0\" run", epona)) {
+            assertEquals(0, launcher.exitCode(), () -> "stderr=" + launcher.err());
+            return launcher.out();
+        }
+    }
+
+    @Test
     void shouldSayInALineThatThereIsNoJava() throws IOException, InterruptedException {
         assertRefused("found none", tools());
     }

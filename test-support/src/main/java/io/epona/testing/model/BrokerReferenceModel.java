@@ -45,7 +45,7 @@ public final class BrokerReferenceModel {
     public BrokerReferenceModel(ModelTestBrokerSetup setup, long nowMs) {
         this.setup = setup;
         topology = new DestinationTopologyModel(setup);
-        topology.nowMs = nowMs;
+        setClock(nowMs);
         lifecycle = new MessageLifecycleModel(topology);
         consumers = new ConsumersModel(topology, lifecycle);
         transactions = new TransactionsModel(topology, lifecycle);
@@ -79,6 +79,7 @@ public final class BrokerReferenceModel {
 
     public void setClock(long nowMs) {
         topology.nowMs = nowMs;
+        topology.latestMs = Math.max(topology.latestMs, nowMs);
     }
 
     private ModelConnectionId sender(ModelSessionId session) {
@@ -185,6 +186,20 @@ public final class BrokerReferenceModel {
         return topology.sources().stream()
                 .flatMap(source -> source.copies.stream())
                 .anyMatch(copy -> copy.dueMs != 0);
+    }
+
+    /** Whether a message that no longer waits had a due time after this one. */
+    public boolean wasAnyReleasedAfter(long timeMs) {
+        return topology.sources().stream()
+                .flatMap(source -> source.copies.stream())
+                .anyMatch(
+                        copy -> copy.message().deliveryTimeMs() > timeMs && copy.state != ModelMessageCopy.State.DELAYED
+                                || copy.dueMs > timeMs && !copy.isWaiting());
+    }
+
+    public boolean hasAgeLimit() {
+        return topology.destinations.keySet().stream()
+                .anyMatch(address -> topology.policy(address).number("maxAgeMs") > 0);
     }
 
     /** Whether a restart loses anything. */

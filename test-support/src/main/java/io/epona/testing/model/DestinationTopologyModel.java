@@ -31,6 +31,10 @@ public final class DestinationTopologyModel {
     private final Map<String, ModelQueue> durableSubscriptions = new HashMap<>();
 
     long nowMs;
+
+    /** The latest time that the clock has shown. Messages keep their order of arrival if it is set back. */
+    long latestMs;
+
     /** Counts the times that model and broker were compared. */
     long step;
 
@@ -243,6 +247,7 @@ public final class DestinationTopologyModel {
 
     ModelMessageCopy add(ModelMessageArrival arrival, ModelQueue source) {
         ModelMessageCopy copy = new ModelMessageCopy(arrival, source, nowMs, step);
+        copy.arrivalMs = Math.max(copy.arrivalMs, latestMs);
         source.copies.add(copy);
         return copy;
     }

@@ -39,10 +39,46 @@ final class ModelTestFaultSteps {
         run.model.setClock(nowMs);
     }
 
-    /** The clock is wrong for a while, perhaps through a restart. Nothing may happen twice, or be lost, because of that. */
-    static void setClockBack(ModelTestRunContext run) {
+    /** Steps the clock. Nothing may happen twice, or be lost, and expiry and delays follow the new time. */
+    static void stepClock(ModelTestRunContext run) {
+        long stepMs = run.pick(List.of(1_000L, 90_000L, 86_400_000L));
+        if (!isArrivalTimeUsed(run)) {
+            stepClockForGood(run, stepMs);
+        } else if (!run.model.hasAgeLimit()) {
+            // Messages age by the monotonic clock meanwhile, which the model does not have.
+            setClockBackBriefly(run, stepMs);
+        }
+    }
+
+    /** The manual gives only bounds for the arrival time of a message that is sent while numbers are ahead of the clock. */
+    private static boolean isArrivalTimeUsed(ModelTestRunContext run) {
+        boolean isOrderedByArrival = run.has(ModelTestFeature.COUNT_LIMITS)
+                || run.has(ModelTestFeature.BYTE_LIMITS)
+                || run.has(ModelTestFeature.LAST_VALUES);
+        return run.has(ModelTestFeature.AGE_LIMITS)
+                || run.has(ModelTestFeature.HISTORY)
+                || isOrderedByArrival && run.has(ModelTestFeature.DELAYS);
+    }
+
+    /** The run goes on with the new time. */
+    private static void stepClockForGood(ModelTestRunContext run, long stepMs) {
+        // A schedule would fire for every minute of the step.
+        if (run.oneIn(3) && !run.has(ModelTestFeature.SCHEDULES)) {
+            passTime(run, (int) (stepMs / 1_000));
+            return;
+        }
+        long nowMs = run.faults.nowMs() - stepMs;
+        // The manual leaves open whether a message that has been due waits again.
+        if (!run.model.wasAnyReleasedAfter(nowMs)) {
+            setClock(run, nowMs);
+            run.model.setClock(nowMs);
+        }
+    }
+
+    /** The clock is wrong for a while, perhaps through a restart. */
+    private static void setClockBackBriefly(ModelTestRunContext run, long stepMs) {
         long nowMs = run.faults.nowMs();
-        setClock(run, nowMs - run.pick(List.of(1_000L, 90_000L, 86_400_000L)));
+        setClock(run, nowMs - stepMs);
         // A broker that starts with this clock would have messages wait again that were due.
         boolean isRestarted =
                 run.has(ModelTestFeature.RESTARTS) && run.oneIn(2) && run.mayDrift() && !run.model.hasDueTimes();
@@ -52,6 +88,13 @@ final class ModelTestFaultSteps {
             run.onRestart(Set.of());
         }
         setClock(run, nowMs + (isRestarted ? 30 : 0));
+        // The broker has skipped up to a minute of numbers, which the clock passes before the next message arrives.
+        if (isRestarted) {
+            run.verify();
+            passTime(run, 1);
+            run.verify();
+            passTime(run, 60);
+        }
     }
 
     static void restart(ModelTestRunContext run) {

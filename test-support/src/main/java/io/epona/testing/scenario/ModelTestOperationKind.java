@@ -58,7 +58,7 @@ enum ModelTestOperationKind {
     OUTLAST_OTHER_TRAFFIC(
             2, ModelTestCompoundSteps::outlastOtherTraffic, ModelTestFeature.HISTORY, ModelTestFeature.CHURN),
     PASS_TIME(6, ModelTestFaultSteps::passTime, ModelTestFeature.VIRTUAL_TIME),
-    SET_CLOCK_BACK(1, ModelTestFaultSteps::setClockBack, ModelTestFeature.VIRTUAL_TIME, ModelTestFeature.CLOCK_JUMPS),
+    STEP_CLOCK(1, ModelTestFaultSteps::stepClock, ModelTestFeature.VIRTUAL_TIME, ModelTestFeature.CLOCK_JUMPS),
     RESTART(3, ModelTestFaultSteps::restart, ModelTestFeature.RESTARTS),
     DROP_SOCKET(2, ModelTestFaultSteps::dropSocket, ModelTestFeature.CLIENT_FAILURES),
     LOSE_CLIENT(1, ModelTestFaultSteps::loseClient, ModelTestFeature.CLIENT_FAILURES),

@@ -31,7 +31,7 @@ public final class LoginFailureBackoff {
     public long onFailure(String address) {
         long nowMs = clock.time();
         Failures former = byAddress.remove(address);
-        int count = former == null || nowMs - former.lastMs() > MEMORY_MS ? 1 : former.count() + 1;
+        int count = former == null || Math.abs(nowMs - former.lastMs()) > MEMORY_MS ? 1 : former.count() + 1;
         if (byAddress.size() == ADDRESS_LIMIT) {
             byAddress.remove(byAddress.keySet().iterator().next());
         }

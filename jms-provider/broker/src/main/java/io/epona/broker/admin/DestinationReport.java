@@ -130,7 +130,7 @@ final class DestinationReport implements Report {
                 figures.bytes(),
                 figures.inFlight(),
                 figures.delayed(),
-                figures.oldestAgeMs(clock.time()),
+                figures.oldestAgeMs(clock.time(), destinations.targets().ages()),
                 figures.consumers(),
                 0L,
                 figures.added(),
@@ -176,7 +176,7 @@ final class DestinationReport implements Report {
                 figures.bytes(),
                 figures.inFlight(),
                 figures.delayed(),
-                figures.oldestAgeMs(clock.time()),
+                figures.oldestAgeMs(clock.time(), destinations.targets().ages()),
                 figures.consumers(),
                 (long) subscriptions.size(),
                 topic.publishedCount(),
@@ -201,6 +201,9 @@ final class DestinationReport implements Report {
             return 0;
         }
         Retention retention = policies.retention(retained.name(), !retained.isQueue());
-        return retained.sizes().bytesAfter(retained.sizes().expiredUpTo(retention, clock.time()));
+        return retained.sizes()
+                .bytesAfter(retained.sizes()
+                        .expiredUpTo(
+                                retention, clock.time(), destinations.targets().ages()));
     }
 }

@@ -118,7 +118,7 @@ final class DurableSubscriptionReport implements Report {
                 backlog.bytes(),
                 backlog.inFlight(),
                 backlog.delayed(),
-                backlog.oldestAgeMs(clock.time()),
+                backlog.oldestAgeMs(clock.time(), destinations.targets().ages()),
                 catchUp.isReadingHistory(subscription.queue()));
     }
 }

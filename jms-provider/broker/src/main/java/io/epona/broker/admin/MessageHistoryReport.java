@@ -8,6 +8,7 @@ import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.report.PagedSearchCache;
 import io.epona.broker.report.Report;
@@ -20,7 +21,6 @@ import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,13 +39,19 @@ final class MessageHistoryReport implements Report {
     private final SentMessageRouter publisher;
     private final IndexedJournal log;
     private final MessageHistoryMetadata history;
+    private final MessageAges ages;
     private final boolean isDurable;
     private final PagedSearchCache<Search> searches = new PagedSearchCache<>();
     private final EncodedMessage encoded = new EncodedMessage();
 
     /** @param isDurable whether there is a log on disk */
     MessageHistoryReport(
-            SentMessageRouter publisher, IndexedJournal log, MessageHistoryMetadata history, boolean isDurable) {
+            SentMessageRouter publisher,
+            IndexedJournal log,
+            MessageHistoryMetadata history,
+            MessageAges ages,
+            boolean isDurable) {
+        this.ages = ages;
         this.history = history;
         this.publisher = publisher;
         this.log = log;
@@ -97,8 +103,8 @@ final class MessageHistoryReport implements Report {
             String uri =
                     words.group(1) == null ? words.group(2) : words.group(1).replace("\"\"", "\"");
             PermissionScope destination = uri.equals("*") ? null : PermissionScope.parse(uri);
-            long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words.group(3))));
-            long to = TimeUnit.MILLISECONDS.toMicros(Long.parseLong(words.group(4)));
+            long after = Math.max(1, ages.lastNumberBefore(Long.parseLong(words.group(3))));
+            long toMs = Long.parseLong(words.group(4));
             MessageSelector selector = SelectorTextParser.parse(Objects.requireNonNullElse(words.group(5), ""));
             StoredMessageSearch past = new StoredMessageSearch(
                     log,
@@ -107,7 +113,7 @@ final class MessageHistoryReport implements Report {
                     after,
                     log.queryFor(selector),
                     each -> destination == null || destination.equals(scopeOf(each)));
-            return new Search(destination, to == 0 ? Long.MAX_VALUE : to, selector, past);
+            return new Search(destination, toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs), selector, past);
         } catch (IllegalArgumentException e) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
@@ -135,7 +141,7 @@ final class MessageHistoryReport implements Report {
             page.add(
                     encoded.text(MessagePart.MESSAGE_ID),
                     destination.toString(),
-                    TimeUnit.MICROSECONDS.toMillis(search.past().found()),
+                    ages.arrivalMs(search.past().found()),
                     state,
                     (long) message.length(),
                     (long) encoded.priority(),

@@ -8,6 +8,7 @@ import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.inbound.ClientRequestHandler;
 import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.EnumFieldDecoder;
@@ -27,7 +28,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
@@ -200,14 +200,15 @@ public final class ReplayRequestHandler implements ClientRequestHandler {
                     ErrorCode.ILLEGAL_STATE,
                     "replay ends before it begins: from=" + text(wanted.fromMs()) + " to=" + text(wanted.toMs()));
         }
+        MessageAges ages = dependencies.state().destinations().targets().ages();
         // Sequence 0 stands for an unknown producer.
-        long after = Math.max(1, TimeUnit.MILLISECONDS.toMicros(wanted.fromMs()));
+        long after = Math.max(1, ages.lastNumberBefore(wanted.fromMs()));
         MessageHistoryReader.requireComplete(dependencies.state().history(), source(wanted), after);
         MessageHistoryReader history = open(wanted, selector, after);
         DuplicateSendDetector producers = dependencies.state().producers();
         long replay = dependencies.state().publisher().takeNumber();
         cursors.put(replay, new ReplayCursor(wanted.source(), wanted.selector(), history));
-        long last = wanted.toMs() == 0 ? replay : TimeUnit.MILLISECONDS.toMicros(wanted.toMs());
+        long last = wanted.toMs() == 0 ? replay : ages.lastNumberBefore(wanted.toMs());
         note(replay, after);
         note(endOf(replay), Math.min(replay, last));
         producers.abandon(replay);

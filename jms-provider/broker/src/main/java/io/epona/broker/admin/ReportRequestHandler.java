@@ -85,7 +85,14 @@ public final class ReportRequestHandler implements ClientRequestHandler {
         byName.put("schedules", new ScheduleReport(subjects.timetable()));
         byName.put("scheduleMessage", new ScheduleMessageReport(state.schedules()));
         byName.put("delayedMessages", new DelayedMessageReport(state.destinations(), deliveries));
-        byName.put("pastMessages", new MessageHistoryReport(state.publisher(), log, state.history(), isDurable));
+        byName.put(
+                "pastMessages",
+                new MessageHistoryReport(
+                        state.publisher(),
+                        log,
+                        state.history(),
+                        state.destinations().targets().ages(),
+                        isDurable));
         byName.put("historyStart", new HistoryStartReport(state.destinations(), state.history()));
         byName.put(
                 "messageTrace",

@@ -8,6 +8,7 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -145,7 +146,10 @@ public final class SubscriptionCatchUpCoordinator {
             throw rejection("an in-memory broker retains no history");
         }
         long now = TimeUnit.MILLISECONDS.toMicros(clock.time());
-        long after = from < 0 ? Math.max(Beginning.OLDEST, now + from) : from;
+        MessageAges ages = state.destinations().targets().ages();
+        long after = from < 0
+                ? Math.max(Beginning.OLDEST, ages.lastNumberBefore(TimeUnit.MICROSECONDS.toMillis(now + from)))
+                : from;
         if (after > Math.max(now, state.publisher().lastNumber())) {
             throw rejection("time is not in the past: from=" + MessageHistoryReader.timeOf(after) + " now="
                     + MessageHistoryReader.timeOf(now));

@@ -127,6 +127,7 @@ public final class BrokerCore {
         BrokerRecovery recovery = new BrokerRecovery(state);
         this.journal = opener.open(recovery);
         recovery.finish(clock.time());
+        state.publisher().numbers().skipIfClockWentBack();
         state.open(journal);
         // These queues cannot be consumed, but compaction must stall rather than drop their messages.
         recovery.unknownQueues().forEach(state.stores().references()::retainAll);
@@ -343,6 +344,11 @@ public final class BrokerCore {
     /** Lets administrators inspect the cluster and request a step-down. Called on a leader before {@link #start}. */
     public void attach(Agreement agreement) {
         leadership.attach(agreement);
+    }
+
+    /** Skips the message numbers that a former leader, whose clock shows this time, may have assigned. Before {@link #start}. */
+    public void resumeNumbersAfter(long timeMs) {
+        state.publisher().numbers().advanceTo(timeMs);
     }
 
     private void onWork(MessageQueue queue) {

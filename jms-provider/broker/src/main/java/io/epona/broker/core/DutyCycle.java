@@ -6,6 +6,7 @@ import io.epona.broker.delivery.MessageDeadlineTimer;
 import io.epona.broker.delivery.QueueOverflowEvictor;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.flow.FlowControl;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.GroupCommitDelay;
@@ -14,6 +15,7 @@ import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
+import java.util.function.LongSupplier;
 
 /**
  * The work that ends each iteration of the event loop, in its required order: flush effects to the journal, confirm what
@@ -35,6 +37,8 @@ final class DutyCycle {
     private final Journal journal;
     private final JournalEffectWriter effects;
     private final SentMessageRouter publisher;
+    private final MessageAges ages;
+    private final LongSupplier nanoTime;
     private final DuplicateSendDetector producers;
     private final ResponsesAwaitingDurability confirmations;
     private final DeliveryScheduler deliveries;
@@ -58,6 +62,8 @@ final class DutyCycle {
         this.journal = journal;
         this.effects = service.state().effects();
         this.publisher = service.state().publisher();
+        this.ages = service.state().destinations().targets().ages();
+        this.nanoTime = loop::nanoTime;
         this.producers = service.state().producers();
         this.confirmations = service.confirmations();
         this.deliveries = service.deliveries();
@@ -71,7 +77,11 @@ final class DutyCycle {
     }
 
     void run() {
-        publisher.endCycle();
+        publisher.numbers().endCycle();
+        ages.sample(publisher.lastNumber(), nanoTime);
+        if (!journal.isFull()) {
+            publisher.numbers().mark();
+        }
         // Index before expiry and before each dispatch: a new last value replaces the old one even if it leaves the
         // queue at once.
         backlogIndexer.run();

@@ -3,6 +3,7 @@ package io.epona.broker.delivery;
 import io.epona.broker.destination.BacklogIndex;
 import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryVisitor;
@@ -16,12 +17,6 @@ import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
 public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSource {
-    /**
-     * A burst of over a thousand messages per millisecond takes message numbers up to about this far ahead of the
-     * clock.
-     */
-    private static final long BURST_MS = 100;
-
     /** How many older entries one run scans, over all queues. */
     private static final int SCAN_LIMIT = 1_000;
 
@@ -109,7 +104,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     public long arrivalOnRelease(long dueMs) {
         long nowMs = clock.time();
         // If the clock was set back, message numbers are ahead of it and cannot be compared with due times.
-        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs + BURST_MS;
+        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs + MessageAges.BURST_MS;
         return dueMs > nowMs || isClockBehind ? publisher.takeNumber() : arrivalAt(dueMs);
     }
 

@@ -29,7 +29,6 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -58,11 +57,8 @@ public final class SentMessageRouter {
     private final LongArrayList againDueMs = new LongArrayList(new long[1], 1, 0);
     private final IntArrayList durableTargets = new IntArrayList();
     private final List<MessageQueue> selected = new ArrayList<>();
-    private final EpochClock clock;
-    private long lastNumber;
+    private final MessageNumberSequence numbers;
     private long publishedCount;
-    /** Whether no number has been assigned since the last duty cycle ended. */
-    private boolean isNewCycle;
 
     public SentMessageRouter(
             DestinationRegistry destinations,
@@ -78,28 +74,20 @@ public final class SentMessageRouter {
         this.effects = effects;
         this.memory = memory;
         this.isJournalDurable = isJournalDurable;
-        this.clock = clock;
+        this.numbers = new MessageNumberSequence(clock, effects, isJournalDurable);
+    }
+
+    public MessageNumberSequence numbers() {
+        return numbers;
     }
 
     public long lastNumber() {
-        return lastNumber;
+        return numbers.last();
     }
 
     /** Allocates the next number of the sequence that messages and transactions share. */
     public long takeNumber() {
-        if (isNewCycle) {
-            isNewCycle = false;
-            begin(clock.time());
-        }
-        return ++lastNumber;
-    }
-
-    /**
-     * Called at the end of a duty cycle. The next message may arrive much later, so its number is aligned with the
-     * clock.
-     */
-    public void endCycle() {
-        isNewCycle = true;
+        return numbers.take();
     }
 
     /** The number of messages sent since the broker started, including those that no queue received. */
@@ -113,19 +101,9 @@ public final class SentMessageRouter {
         target.onPublished(count);
     }
 
-    /**
-     * Advances the message numbers to the wall-clock time in microseconds. Clients identify unacknowledged messages by
-     * number, and a message may be lost with the tail of the journal or with all of it, so its number must never be
-     * reused. This works because producers are limited to a million messages per second. Numbers also track the clock, so a
-     * number gives the message's arrival time.
-     */
-    public void begin(long nowMs) {
-        resumeAfter(TimeUnit.MILLISECONDS.toMicros(nowMs));
-    }
-
     /** Ensures that later message numbers are greater than this one. */
     public void resumeAfter(long number) {
-        lastNumber = Math.max(lastNumber, number);
+        numbers.resumeAfter(number);
     }
 
     /**
@@ -318,6 +296,7 @@ public final class SentMessageRouter {
             position = effects.messageAdded(
                     number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
         } else {
+            numbers.onUnjournaled();
             long slot = memory.store(message);
             memory.retain(slot, queues.size() - 1);
             position = ~slot;

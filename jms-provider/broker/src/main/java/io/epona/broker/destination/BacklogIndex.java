@@ -2,6 +2,7 @@ package io.epona.broker.destination;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueEntryObserver;
@@ -186,6 +187,10 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     long arrivalUs(long number) {
         return Math.max(number, arrivalsUs.get(number));
+    }
+
+    MessageAges ages() {
+        return registry.ages();
     }
 
     private DestinationBacklog backlogOf(long number) {

@@ -1,5 +1,6 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.queue.QueueObserverView;
@@ -16,13 +17,19 @@ import java.util.function.BiFunction;
  */
 public final class BacklogIndexRegistry {
     private final DestinationPolicyResolver policies;
+    private final MessageAges ages;
     private final Queue<BacklogIndex> toCatchUp = new ArrayDeque<>();
     private final Queue<DestinationBacklog> toTrim = new ArrayDeque<>();
     /** Null during recovery and on a follower, where messages are removed only by replaying the journal. */
     private BacklogIndex.BacklogMessageSource source;
 
-    BacklogIndexRegistry(DestinationPolicyResolver policies) {
+    BacklogIndexRegistry(DestinationPolicyResolver policies, MessageAges ages) {
+        this.ages = ages;
         this.policies = policies;
+    }
+
+    MessageAges ages() {
+        return ages;
     }
 
     /**

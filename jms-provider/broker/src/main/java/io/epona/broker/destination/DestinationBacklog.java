@@ -5,7 +5,6 @@ import io.epona.broker.queue.QueueName;
 import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.settings.DestinationLimits;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The messages of one destination in one queue: all of a JMS queue or plain subscription, or one topic's share of a wildcard
@@ -124,7 +123,7 @@ public final class DestinationBacklog {
     /** Whether the message that {@link #findOldest} has just found has reached the age limit. */
     public boolean isOldestTooOld(long nowMs) {
         long maxAgeMs = limits().maxAgeMs();
-        return maxAgeMs > 0 && nowMs - TimeUnit.MICROSECONDS.toMillis(candidates.firstArrivalUs()) >= maxAgeMs;
+        return maxAgeMs > 0 && owner.ages().hasArrivedBy(candidates.firstArrivalUs(), nowMs - maxAgeMs);
     }
 
     /** Whether the ready messages exceed an evicting limit. The last ready message is never evicted. */

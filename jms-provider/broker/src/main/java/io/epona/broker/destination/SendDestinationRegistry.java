@@ -1,5 +1,6 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
@@ -16,6 +17,7 @@ public final class SendDestinationRegistry {
 
     private final DestinationPolicyResolver policies;
     private final EpochClock clock;
+    private final MessageAges ages;
     private final SendDestinationHashTable queues = new SendDestinationHashTable();
     private final SendDestinationHashTable topics = new SendDestinationHashTable();
     private final BacklogIndexRegistry backlogs;
@@ -24,13 +26,18 @@ public final class SendDestinationRegistry {
     public SendDestinationRegistry(DestinationPolicyResolver policies, EpochClock clock) {
         this.policies = policies;
         this.clock = clock;
-        this.backlogs = new BacklogIndexRegistry(policies);
+        this.ages = new MessageAges(clock);
+        this.backlogs = new BacklogIndexRegistry(policies, ages);
         this.routes = new DeadLetterRoutes(policies);
     }
 
     /** The backlogs of the destinations that have limits or a last-value key. */
     public BacklogIndexRegistry backlogs() {
         return backlogs;
+    }
+
+    public MessageAges ages() {
+        return ages;
     }
 
     long nowMs() {

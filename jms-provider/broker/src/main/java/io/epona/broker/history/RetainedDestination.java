@@ -1,5 +1,6 @@
 package io.epona.broker.history;
 
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.settings.Retention;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -71,8 +72,8 @@ public final class RetainedDestination {
     }
 
     /** Messages up to this number are no longer retained, or need not be. */
-    public long expiredUpTo(long nowMs) {
-        return Math.max(start, sizes.expiredUpTo(retention, nowMs));
+    public long expiredUpTo(long nowMs, MessageAges ages) {
+        return Math.max(start, sizes.expiredUpTo(retention, nowMs, ages));
     }
 
     /** The lowest start that drops all messages up to a number. The history stays complete as far back as it can. */

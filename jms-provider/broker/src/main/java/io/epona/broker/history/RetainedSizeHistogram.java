@@ -1,5 +1,6 @@
 package io.epona.broker.history;
 
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.settings.Retention;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -53,7 +54,10 @@ public final class RetainedSizeHistogram {
     void add(long number, int length, Retention retention, int segmentLength) {
         Extent newest = extents.peekLast();
         if (newest == null || isClosed(newest, number, retention)) {
-            long expired = expiredUpTo(retention, TimeUnit.MICROSECONDS.toMillis(number));
+            long expired = expiredUpTo(
+                    retention,
+                    TimeUnit.MILLISECONDS.toMicros(
+                            Math.max(0, TimeUnit.MICROSECONDS.toMillis(number) - retention.ms())));
             mergeUpTo(expired, Math.max(segmentLength, bytes / MAX_PARTS));
             long retained = bytesAfter(expired);
             extentLimit =
@@ -98,12 +102,16 @@ public final class RetainedSizeHistogram {
     }
 
     /** The message number up to which a policy retains nothing. */
-    public long expiredUpTo(Retention retention, long nowMs) {
+    public long expiredUpTo(Retention retention, long nowMs, MessageAges ages) {
+        return expiredUpTo(retention, ages.lastNumberBefore(Math.max(0, nowMs - retention.ms())));
+    }
+
+    /** @param lastTooOld the number up to which messages are older than the policy's time limit, if it has one */
+    private long expiredUpTo(Retention retention, long lastTooOld) {
         if (!retention.isAny()) {
             return Long.MAX_VALUE;
         }
-        // A message's number is its arrival time in microseconds.
-        long expired = retention.ms() == 0 ? 0 : TimeUnit.MILLISECONDS.toMicros(Math.max(0, nowMs - retention.ms()));
+        long expired = retention.ms() == 0 ? 0 : lastTooOld;
         if (retention.bytes() > 0) {
             long newer = bytes;
             for (Extent extent : extents) {

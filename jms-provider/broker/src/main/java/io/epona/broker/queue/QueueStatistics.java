@@ -1,6 +1,6 @@
 package io.epona.broker.queue;
 
-import java.util.concurrent.TimeUnit;
+import io.epona.broker.message.MessageAges;
 
 /**
  * A snapshot of the gauges of one or more queues or subscriptions, and their counters since the broker started.
@@ -42,9 +42,9 @@ public record QueueStatistics(
         return number == 0 || other != 0 && other < number ? other : number;
     }
 
-    /** The age of the oldest message that is not delayed, or 0. Message numbers track the wall clock in microseconds. */
-    public long oldestAgeMs(long nowMs) {
-        return oldestNumber == 0 ? 0 : Math.max(0, nowMs - TimeUnit.MICROSECONDS.toMillis(oldestNumber));
+    /** The age of the oldest message that is not delayed, or 0. */
+    public long oldestAgeMs(long nowMs, MessageAges ages) {
+        return oldestNumber == 0 ? 0 : Math.max(0, nowMs - ages.arrivalMs(oldestNumber));
     }
 
     /** The sum of both. */

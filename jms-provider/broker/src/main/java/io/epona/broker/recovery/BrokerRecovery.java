@@ -426,6 +426,6 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         branches.finish(destinations::queueByNumber, nowMs);
         pending.finish(checkpointPosition);
         publisher.resumeAfter(history.lastRecovered());
-        publisher.begin(nowMs);
+        publisher.numbers().advanceTo(nowMs);
     }
 }

@@ -44,6 +44,11 @@ public interface Agreement extends AutoCloseable {
         return SystemEpochClock.INSTANCE;
     }
 
+    /** The wall clocks of the other members, as far as they are known. Any thread; never blocks. */
+    default PeerClocks peerClocks() {
+        return PeerClocks.NONE;
+    }
+
     /** The reason to reject new messages while deliveries continue, or an empty string. Any thread. */
     default String shortage() {
         return "";

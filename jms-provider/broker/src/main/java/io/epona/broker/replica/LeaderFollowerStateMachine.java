@@ -74,7 +74,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     public LeaderFollowerStateMachine(Agreement consensus, long scrubRate) {
         this.scrubRate = scrubRate;
         this.consensus = consensus;
-        this.clock = new ClusterClock(consensus.clock(), System::nanoTime);
+        this.clock = new ClusterClock(consensus.clock(), System::nanoTime, consensus::peerClocks);
     }
 
     /**
@@ -222,6 +222,11 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     /** The clock for a broker on this node. */
     public EpochClock clock() {
         return clock;
+    }
+
+    /** The time up to which the former leader may have assigned message numbers; 0 if there was none. */
+    public long formerLeaderMs() {
+        return clock.formerLeaderMs();
     }
 
     @Override

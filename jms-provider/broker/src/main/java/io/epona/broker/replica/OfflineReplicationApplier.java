@@ -31,7 +31,11 @@ public final class OfflineReplicationApplier implements AutoCloseable {
             }
         });
         standby = new FollowerJournal(
-                directory, files, view -> {}, progress, new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime));
+                directory,
+                files,
+                view -> {},
+                progress,
+                new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime, () -> PeerClocks.NONE));
     }
 
     public LastCommittedJournalBatch head() {

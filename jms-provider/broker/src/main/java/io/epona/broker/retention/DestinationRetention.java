@@ -6,6 +6,7 @@ import io.epona.broker.history.HistoryRun;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.index.IndexedJournal;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.HistoryArchiver;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -47,6 +48,7 @@ public final class DestinationRetention implements HistoryArchiver {
     private final MessageHistoryMetadata history;
     private final HistoryArchive archive;
     private final EpochClock clock;
+    private final MessageAges ages;
     private final RetentionPolicyTracker destinations;
     private final RetainedSizeCounter counter;
 
@@ -81,6 +83,7 @@ public final class DestinationRetention implements HistoryArchiver {
         this.history = state.history();
         this.archive = history.archive();
         this.clock = clock;
+        this.ages = state.destinations().targets().ages();
         this.loop = loop;
         destinations = new RetentionPolicyTracker(state, policies);
         counter = new RetainedSizeCounter(state, log, destinations, loop);
@@ -168,14 +171,14 @@ public final class DestinationRetention implements HistoryArchiver {
         long nextExpiryMs = Long.MAX_VALUE;
         for (RetainedDestination each : archive.all()) {
             destinations.updateIfDeleted(each);
-            long expired = each.expiredUpTo(nowMs);
+            long expired = each.expiredUpTo(nowMs, ages);
             length += each.retainedLengthAfter(expired);
             nextExpiryMs = Math.min(nextExpiryMs, each.sizes().nextExpiryMs(expired, each.retention()));
             isOldestRetained |= each.sizes().firstAfter(Math.max(expired, each.archivedUpTo())) <= last;
         }
         for (HistoryRun run : archive.runsBefore(oldestEnd)) {
             isOldestRetained = isOldestRetained
-                    || run.last() > archive.find(run.destination()).expiredUpTo(nowMs);
+                    || run.last() > archive.find(run.destination()).expiredUpTo(nowMs, ages);
         }
         wakeAt(nextExpiryMs, nowMs);
         return new Totals(nowMs, oldestEnd, counter.position(), length, isOldestRetained);
@@ -219,7 +222,7 @@ public final class DestinationRetention implements HistoryArchiver {
             return false;
         }
         totals = computeTotals(clock.time());
-        new HistoryTruncator(journal, archive).truncate(last, totals.timeMs(), totals.length(), isDiskFilling);
+        new HistoryTruncator(journal, archive, ages).truncate(last, totals.timeMs(), totals.length(), isDiskFilling);
         pass = new SegmentArchivePass(state, log, destinations, last);
         return true;
     }

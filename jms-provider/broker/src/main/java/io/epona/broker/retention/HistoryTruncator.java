@@ -2,6 +2,7 @@ package io.epona.broker.retention;
 
 import io.epona.broker.history.HistoryArchive;
 import io.epona.broker.history.RetainedDestination;
+import io.epona.broker.message.MessageAges;
 import io.epona.journal.Journal;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -16,8 +17,10 @@ final class HistoryTruncator {
 
     private final Journal journal;
     private final HistoryArchive archive;
+    private final MessageAges ages;
 
-    HistoryTruncator(Journal journal, HistoryArchive archive) {
+    HistoryTruncator(Journal journal, HistoryArchive archive, MessageAges ages) {
+        this.ages = ages;
         this.journal = journal;
         this.archive = archive;
     }
@@ -35,7 +38,7 @@ final class HistoryTruncator {
         IntArrayList destinations = new IntArrayList();
         LongArrayList starts = new LongArrayList();
         for (RetainedDestination each : archive.all()) {
-            long expired = each.expiredUpTo(nowMs);
+            long expired = each.expiredUpTo(nowMs, ages);
             long length = each.retainedLengthAfter(expired);
             if (isShortened && length >= average) {
                 // The larger destinations share the loss of about one segment.

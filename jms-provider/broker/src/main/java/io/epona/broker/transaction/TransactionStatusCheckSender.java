@@ -44,6 +44,9 @@ public final class TransactionStatusCheckSender {
     /** How often the broker looks for undecided transactions whose check request is lost. */
     private static final long SWEEP_MS = 60_000;
 
+    /** More than the clocks drift apart while a timer runs. */
+    private static final long CLOCK_STEP_MS = 10_000;
+
     private static final long ROOM_PAUSE_MS = 1_000;
     private static final long ROOM = 64 * 1024;
     private static final long REQUESTED = 1;
@@ -141,9 +144,10 @@ public final class TransactionStatusCheckSender {
 
     private void add(XaBranch branch) {
         int formatId = branch.xid().getFormatId();
+        // A clock that has since been set back may have given it a time in the future.
         if (TransactionStatusCheckProtocol.isChecked(formatId)) {
             add(
-                    branch.preparedMs()
+                    Math.min(branch.preparedMs(), clock.time())
                             + TimeUnit.SECONDS.toMillis(TransactionStatusCheckProtocol.afterSeconds(formatId)),
                     branch);
         }
@@ -170,6 +174,12 @@ public final class TransactionStatusCheckSender {
     private void run() {
         timer = null;
         long nowMs = clock.time();
+        if (timerMs - nowMs > CLOCK_STEP_MS) {
+            // The timer has run out, so the clock was set back meanwhile.
+            List<PendingCheck> pending = List.copyOf(due);
+            due.clear();
+            pending.forEach(check -> due.add(new PendingCheck(check.ms() - (timerMs - nowMs), check.branch())));
+        }
         while (!due.isEmpty() && due.peek().ms() <= nowMs) {
             XaBranch branch = due.poll().branch();
             if (store.find(branch.xid()) != branch) {

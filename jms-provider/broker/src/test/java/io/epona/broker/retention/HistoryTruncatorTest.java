@@ -1,5 +1,6 @@
 package io.epona.broker.retention;
 
+import io.epona.broker.message.MessageAges;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,7 +52,7 @@ class HistoryTruncatorTest {
         long length = archive.all().stream()
                 .mapToLong(each -> each.retainedLengthAfter(0))
                 .sum();
-        new HistoryTruncator(journal, archive).truncate(last, nowMs, length, isDiskFilling);
+        new HistoryTruncator(journal, archive, new MessageAges(() -> nowMs)).truncate(last, nowMs, length, isDiskFilling);
     }
 
     @ParameterizedTest

@@ -132,7 +132,7 @@ class CronSchedulerTest {
 
     private void pass(Duration time) {
         nowMs += time.toMillis();
-        state.publisher().endCycle();
+        state.publisher().numbers().endCycle();
         List<Runnable> due = List.copyOf(scheduled);
         scheduled.clear();
         due.forEach(Runnable::run);

@@ -1,5 +1,7 @@
 package io.epona.broker.simulation;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.epona.broker.backup.BackupReader;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.SimulatedCluster;
@@ -52,6 +54,7 @@ final class SimulatedNode implements DurabilityListener {
     private final List<SimulatedPeer> sockets = new ArrayList<>();
     private final Queue<Runnable> toClients = new ArrayDeque<>();
 
+    private final Map<Long, String> deliveredIds = new HashMap<>();
     private Random random;
     private SimulatedStore store;
     private Journal journal;
@@ -142,6 +145,14 @@ final class SimulatedNode implements DurabilityListener {
         isDurableDue = false;
         nowMs += RESTART_MS;
         start();
+    }
+
+    /** A number belongs to one message, whatever restarts and clock steps lie between its deliveries. */
+    void checkNumber(long number, String id) {
+        String former = deliveredIds.putIfAbsent(number, id);
+        if (former != null && !former.equals(id)) {
+            throw new AssertionError("message number is reused: number=" + number + " ids=" + former + "," + id);
+        }
     }
 
     /** Picks a kind of crash that the durability level is guaranteed to survive. */

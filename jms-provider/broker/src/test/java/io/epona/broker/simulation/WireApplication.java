@@ -35,6 +35,7 @@ final class WireApplication {
     /** Messages received by the active browser. */
     final List<ModelTestObservedDelivery> browsed = new ArrayList<>();
 
+    private final SimulatedNode broker;
     private final List<WireSession> sessions = new ArrayList<>();
     private final List<ModelTestObservedDelivery> deliveries;
     private final List<String> refused = new ArrayList<>();
@@ -50,6 +51,7 @@ final class WireApplication {
             int client,
             long id,
             List<ModelTestObservedDelivery> deliveries) {
+        this.broker = broker;
         this.deliveries = deliveries;
         String clientId = client < ModelSessionId.CLIENTS ? ModelSessionId.clientId(client) : "";
         boolean isChecked =
@@ -108,6 +110,7 @@ final class WireApplication {
         wire.checkReceived(message);
         ModelTestObservedDelivery delivery =
                 WireMessages.decode(consumer.id, frame.deliveryId(), frame.deliveryCount(), message, frame.checksum());
+        broker.checkNumber(frame.messageNumber(), delivery.id());
         consumer.held.put(
                 delivery.tag(),
                 new WireConsumer.Held(frame.messageNumber(), delivery.headers().isPersistent()));

@@ -1,5 +1,6 @@
 package io.epona.protocol.tls;
 
+import java.net.InetSocketAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -34,6 +35,16 @@ public final class CertificateSubjectNames {
         } catch (CertificateParsingException e) {
             return List.of();
         }
+    }
+
+    /** Whether a name from {@link #hosts}, which may have a wildcard, is for a host. */
+    public static boolean matches(String name, String host) {
+        if (name.contains(":") && host.contains(":")) {
+            // IPv6 addresses have several spellings. Literals are not looked up.
+            return new InetSocketAddress(name, 0).equals(new InetSocketAddress(host, 0));
+        }
+        int dot = host.indexOf('.');
+        return name.equalsIgnoreCase(host) || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot));
     }
 
     /** The names of the peer's certificate; empty if it presented none. */

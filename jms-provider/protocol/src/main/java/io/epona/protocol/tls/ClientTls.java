@@ -29,7 +29,7 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
      * @throws TlsException if one of the files cannot be used
      */
     public SSLEngine engine(String host, int port) throws TlsException {
-        SSLContext source = context == null ? context(files, ExplainingCertificateVerifier.read(files)) : context;
+        SSLContext source = context == null ? readFiles() : context;
         SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
@@ -42,12 +42,19 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
         return engine;
     }
 
-    /** @param trust null to request no certificate from the peer */
-    static SSLContext context(TlsFiles files, ExplainingCertificateVerifier trust) throws TlsException {
+    private SSLContext readFiles() throws TlsException {
+        ExplainingCertificateVerifier trust = ExplainingCertificateVerifier.read(files);
+        return context(files, files.certificate() == null ? null : TlsKeyMaterial.read(files), trust);
+    }
+
+    /**
+     * @param identity null to present no certificate
+     * @param trust null to request no certificate from the peer
+     */
+    static SSLContext context(TlsFiles files, TlsKeyMaterial identity, ExplainingCertificateVerifier trust)
+            throws TlsException {
         try {
-            KeyManager[] keys = files.certificate() == null
-                    ? null
-                    : TlsKeyMaterial.read(files).keyManagers();
+            KeyManager[] keys = identity == null ? null : identity.keyManagers();
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust == null ? null : new TrustManager[] {trust}, null);
             return context;

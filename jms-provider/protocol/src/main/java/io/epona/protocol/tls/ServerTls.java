@@ -1,7 +1,6 @@
 package io.epona.protocol.tls;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import javax.net.ssl.SSLContext;
@@ -35,13 +34,16 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
      * @throws TlsException if a file is missing or cannot be used
      */
     public SSLContext context() throws TlsException {
+        return new ReloadingSslContext(this);
+    }
+
+    void requireComplete() throws TlsException {
         if (files.certificate() == null) {
             throw new TlsException("TLS needs a certificate");
         } else if ((clients == ClientCertificates.NONE) != (files.trust() == null)) {
             throw new TlsException("client certificates and trusted CAs must be configured together:"
                     + " clientCertificates=" + clients.label() + " trust=" + files.trust());
         }
-        return new ReloadingSslContext(new ReloadingSslContext.Current(this));
     }
 
     /**
@@ -59,9 +61,6 @@ public record ServerTls(TlsFiles files, ClientCertificates clients) {
      * @throws TlsException if the certificate cannot be used, for example because it has expired
      */
     public Instant validUntil() throws TlsException {
-        return TlsKeyMaterial.read(files).chain().stream()
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        return TlsKeyMaterial.validUntil(TlsKeyMaterial.read(files).chain());
     }
 }

@@ -8,9 +8,11 @@ import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
@@ -47,7 +49,7 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
             throw new TlsException(file, "a key store contains its key, do not set a key file: key=" + files.key());
         }
         for (String alias : Collections.list(store.aliases())) {
-            if (store.isKeyEntry(alias)) {
+            if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
                 Certificate[] chain = store.getCertificateChain(alias);
                 if (chain == null) {
                     // Opened without a password, a store shows only what is not encrypted.
@@ -124,6 +126,14 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                     .findFirst();
         }
         return chain;
+    }
+
+    /** The earliest expiry in a chain. */
+    static Instant validUntil(List<X509Certificate> chain) {
+        return chain.stream()
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     X509Certificate certificate() {

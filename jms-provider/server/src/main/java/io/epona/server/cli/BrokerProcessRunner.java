@@ -38,7 +38,8 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
      *
      * @return the exit code of the process
      */
-    int run(PrintWriter out, PrintWriter err) throws CommandFailedException, InterruptedException {
+    int run(BrokerSignals signals, PrintWriter out, PrintWriter err)
+            throws CommandFailedException, InterruptedException {
         if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
             ClusterNodeConfigurer.shortenDnsCache();
         }
@@ -50,11 +51,14 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             builder.reloadCheck(audit::error);
         }
         if (!ManagementHttpServer.isEnabled(configuration)) {
-            return run(builder, Optional.empty(), out, err);
+            return run(builder, Optional.empty(), signals, out, err);
         }
         try (ManagementHttpServer http =
                 ManagementHttpServer.open(configuration, ConsoleRoutes.routes(configuration))) {
-            return run(builder, Optional.of(http), out, err);
+            if (configuration.has(ConfigKey.TLS_CERTIFICATE)) {
+                builder.reloadCheck(http::reloadError);
+            }
+            return run(builder, Optional.of(http), signals, out, err);
         } catch (IOException e) {
             throw new CommandFailedException(CliExitCode.START_REFUSED, CommandErrorReporter.cause(e), e);
         }
@@ -69,15 +73,25 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         }
     }
 
-    private int run(BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+    private int run(
+            BrokerBuilder builder,
+            Optional<ManagementHttpServer> http,
+            BrokerSignals signals,
+            PrintWriter out,
+            PrintWriter err)
             throws CommandFailedException, InterruptedException {
         http.ifPresent(port -> builder.vmName(port.vmName()));
         return configuration.has(ConfigKey.CLUSTER_MEMBERS)
-                ? runNode(builder, http, out, err)
-                : runStandalone(builder, http, out, err);
+                ? runNode(builder, http, signals, out, err)
+                : runStandalone(builder, http, signals, out, err);
     }
 
-    private int runNode(BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+    private int runNode(
+            BrokerBuilder builder,
+            Optional<ManagementHttpServer> http,
+            BrokerSignals signals,
+            PrintWriter out,
+            PrintWriter err)
             throws CommandFailedException, InterruptedException {
         BrokerNode node;
         try {
@@ -86,10 +100,8 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             throw new CommandFailedException(CliExitCode.START_REFUSED, e.getMessage(), e);
         }
         http.ifPresent(port -> port.onStarted(node));
-        BrokerShutdown stop =
-                new BrokerShutdown(new BrokerShutdown.Running(closing(http, node::close), node::failure), out, err);
-        stop.armForSignals();
-        SighupHandler.install(() -> reload(node.serving()));
+        BrokerShutdown stop = new BrokerShutdown(closing(http, node::close), node::failure, out, err);
+        signals.attach(stop, () -> reload(node.serving()));
         if (isUntilStdinEnds) {
             stop.armForEndOf(System.in);
         }
@@ -97,24 +109,27 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
                 + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
         out.flush();
         node.awaitEnd();
-        return stop.exitCode();
+        signals.release();
+        return stop.report();
     }
 
     private int runStandalone(
-            BrokerBuilder builder, Optional<ManagementHttpServer> http, PrintWriter out, PrintWriter err)
+            BrokerBuilder builder,
+            Optional<ManagementHttpServer> http,
+            BrokerSignals signals,
+            PrintWriter out,
+            PrintWriter err)
             throws CommandFailedException, InterruptedException {
         EponaBroker broker = start(builder);
-        BrokerShutdown stop =
-                new BrokerShutdown(new BrokerShutdown.Running(closing(http, broker::close), broker::failure), out, err);
-        stop.armForSignals();
+        BrokerShutdown stop = new BrokerShutdown(closing(http, broker::close), broker::failure, out, err);
+        signals.attach(stop, () -> reload(Optional.of(broker)));
         if (isUntilStdinEnds) {
             stop.armForEndOf(System.in);
         }
         announceReady(broker, http, out);
-        // Installed after the ready line, because it is one of the slowest steps of startup.
-        SighupHandler.install(() -> reload(Optional.of(broker)));
         broker.awaitEnd();
-        return stop.exitCode();
+        signals.release();
+        return stop.report();
     }
 
     private static Runnable closing(Optional<ManagementHttpServer> http, Runnable close) {

@@ -60,34 +60,8 @@ import picocli.CommandLine.Spec;
             "3:the broker could not start; see standard error"
         })
 public final class EponaCli implements Runnable, CliStandardStreams.Owner {
-    private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
-
-    static {
-        COMMANDS.put("run", RunBrokerCommand.class);
-        COMMANDS.put("reload", ReloadUsersCommand.class);
-        COMMANDS.put("send", SendCommand.class);
-        COMMANDS.put("receive", ReceiveCommand.class);
-        COMMANDS.put("demo", FailoverDemoCommand.class);
-        COMMANDS.put("status", StatusCommand.class);
-        COMMANDS.put("doctor", DoctorCommand.class);
-        COMMANDS.put("destinations", DestinationsCommand.class);
-        COMMANDS.put("messages", MessagesCommand.class);
-        COMMANDS.put("subscriptions", SubscriptionsCommand.class);
-        COMMANDS.put("schedules", SchedulesCommand.class);
-        COMMANDS.put("definitions", DefinitionsCommand.class);
-        COMMANDS.put("connections", ConnectionsCommand.class);
-        COMMANDS.put("consumers", ConsumersCommand.class);
-        COMMANDS.put("users", UsersCommand.class);
-        COMMANDS.put("certificate", CertificateCommand.class);
-        COMMANDS.put("backup", BackupCommand.class);
-        COMMANDS.put("restore", RestoreCommand.class);
-        COMMANDS.put("journal", JournalCommand.class);
-        COMMANDS.put("tx", TxCommand.class);
-        COMMANDS.put("cluster", ClusterCommand.class);
-        COMMANDS.put("help", CliHelpCommand.class);
-    }
-
     private final CliStandardStreams streams;
+    private final BrokerSignals signals;
 
     @Spec
     private CommandSpec spec;
@@ -106,7 +80,8 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
             description = "Show the version.")
     private boolean isVersionAsked;
 
-    private EponaCli(CliStandardStreams streams) {
+    private EponaCli(CliStandardStreams streams, BrokerSignals signals) {
+        this.signals = signals;
         this.streams = streams;
     }
 
@@ -117,13 +92,32 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
 
     /** @param environment the variables for a plain {@code epona run}; other commands read those of the process */
     static void runAndExit(Map<String, String> environment, String... arguments) {
+        BrokerSignals signals = new BrokerSignals();
+        if (isRun(arguments)) {
+            signals.install();
+        }
+        int exitCode;
+        try {
+            exitCode = execute(signals, environment, arguments);
+        } finally {
+            signals.release();
+        }
+        System.exit(exitCode);
+    }
+
+    private static boolean isRun(String... arguments) {
+        return arguments.length > 0 && arguments[0].equals("run");
+    }
+
+    private static int execute(BrokerSignals signals, Map<String, String> environment, String... arguments) {
         // No appender of this process waits for Epona, and a line that is already written survives a kill.
         System.setProperty(AsyncLogger.SYNCHRONOUS_PROPERTY, "true");
-        ArgumentEncodingCheck.findProblem(arguments, environment).ifPresent(problem -> {
-            System.err.println("epona: " + problem);
-            System.exit(CliExitCode.USAGE);
-        });
-        if (arguments.length > 0 && arguments[0].equals("run")) {
+        Optional<String> problem = ArgumentEncodingCheck.findProblem(arguments, environment);
+        if (problem.isPresent()) {
+            System.err.println("epona: " + problem.get());
+            return CliExitCode.USAGE;
+        }
+        if (isRun(arguments)) {
             // Initialize SLF4J first: a thread that requests a logger during initialization gets a substitute.
             LoggerFactory.getILoggerFactory();
             // Preload the transports while this thread parses the command line and the configuration.
@@ -132,14 +126,17 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
             loading.start();
         }
         Optional<BrokerProcessRunner> plain = FastRunArgumentParser.parse(environment, arguments);
-        System.exit(plain.isPresent() ? execute(plain.get()) : execute(arguments));
+        return plain.isPresent()
+                ? execute(plain.get(), signals)
+                : commandLine(new EponaCli(CliStandardStreams.ofProcess(), signals), arguments)
+                        .execute(arguments);
     }
 
-    private static int execute(BrokerProcessRunner run) {
+    private static int execute(BrokerProcessRunner run, BrokerSignals signals) {
         PrintWriter err = standardError();
         LogConfigurator.setLevel(LogLevel.INFO);
         try {
-            return run.run(new PrintWriter(System.out, true), err);
+            return run.run(signals, new PrintWriter(System.out, true), err);
         } catch (Exception e) {
             return CommandErrorReporter.onFailure(e, err);
         }
@@ -154,15 +151,47 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
         return commandLine(CliStandardStreams.ofProcess(), arguments).execute(arguments);
     }
 
+    /** Not a constant: loading these classes would delay the signal handlers. */
+    private static Map<String, Class<?>> commands() {
+        Map<String, Class<?>> commands = new LinkedHashMap<>();
+        commands.put("run", RunBrokerCommand.class);
+        commands.put("reload", ReloadUsersCommand.class);
+        commands.put("send", SendCommand.class);
+        commands.put("receive", ReceiveCommand.class);
+        commands.put("demo", FailoverDemoCommand.class);
+        commands.put("status", StatusCommand.class);
+        commands.put("doctor", DoctorCommand.class);
+        commands.put("destinations", DestinationsCommand.class);
+        commands.put("messages", MessagesCommand.class);
+        commands.put("subscriptions", SubscriptionsCommand.class);
+        commands.put("schedules", SchedulesCommand.class);
+        commands.put("definitions", DefinitionsCommand.class);
+        commands.put("connections", ConnectionsCommand.class);
+        commands.put("consumers", ConsumersCommand.class);
+        commands.put("users", UsersCommand.class);
+        commands.put("certificate", CertificateCommand.class);
+        commands.put("backup", BackupCommand.class);
+        commands.put("restore", RestoreCommand.class);
+        commands.put("journal", JournalCommand.class);
+        commands.put("tx", TxCommand.class);
+        commands.put("cluster", ClusterCommand.class);
+        commands.put("help", CliHelpCommand.class);
+        return commands;
+    }
+
     /** The parser for these arguments, ready to execute them. */
     static CommandLine commandLine(CliStandardStreams streams, String... arguments) {
-        CommandLine line = new CommandLine(new EponaCli(streams));
+        return commandLine(new EponaCli(streams, new BrokerSignals()), arguments);
+    }
+
+    private static CommandLine commandLine(EponaCli cli, String... arguments) {
+        CommandLine line = new CommandLine(cli);
         // Register only the named command: introspecting all of them takes a third of the startup time.
-        Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
+        Class<?> named = arguments.length == 0 ? null : commands().get(arguments[0]);
         boolean needsAll = named == null || named == CliHelpCommand.class;
-        (needsAll ? COMMANDS.values() : List.of(named)).forEach(line::addSubcommand);
+        (needsAll ? commands().values() : List.of(named)).forEach(line::addSubcommand);
         // Always UTF-8: scripts and configuration files reuse the output, and containers often default to ASCII.
-        return line.setOut(new InertLineWriter(new OutputStreamWriter(streams.out(), StandardCharsets.UTF_8), true))
+        return line.setOut(new InertLineWriter(new OutputStreamWriter(cli.streams.out(), StandardCharsets.UTF_8), true))
                 .setErr(new InertLineWriter(line.getErr(), true))
                 .setUsageHelpAutoWidth(true)
                 // A shell does not expand the tilde in --data=~/epona.
@@ -175,6 +204,10 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
                 .setExecutionExceptionHandler(CommandErrorReporter::onFailure);
     }
 
+    BrokerSignals signals() {
+        return signals;
+    }
+
     @Override
     public CliStandardStreams streams() {
         return streams;
@@ -184,6 +217,8 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "missing command, expected one of: " + String.join(", ", COMMANDS.keySet()));
+                spec.commandLine(),
+                "missing command, expected one of: "
+                        + String.join(", ", commands().keySet()));
     }
 }

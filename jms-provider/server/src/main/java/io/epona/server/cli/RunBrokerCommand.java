@@ -23,6 +23,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
@@ -40,6 +41,9 @@ import picocli.CommandLine.TypeConversionException;
             "3:could not start: directory or address unavailable, or invalid configuration"
         })
 final class RunBrokerCommand implements Callable<Integer>, VerboseCommand {
+    @ParentCommand
+    private EponaCli cli;
+
     @Spec
     private CommandSpec spec;
 
@@ -178,7 +182,7 @@ final class RunBrokerCommand implements Callable<Integer>, VerboseCommand {
             return CliExitCode.OK;
         }
         return new BrokerProcessRunner(configuration, isUntilStdinEnds)
-                .run(out, spec.commandLine().getErr());
+                .run(cli.signals(), out, spec.commandLine().getErr());
     }
 
     private ServerConfiguration configuration() throws CommandFailedException {

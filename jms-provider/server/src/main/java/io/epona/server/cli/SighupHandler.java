@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -13,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * it would by default.
  */
 final class SighupHandler {
-    private static final Logger LOGGER = LoggerFactory.getLogger(SighupHandler.class);
     private static final Path TERMINAL = Path.of("/dev/tty");
 
     /** The exit code that a shell reports for a process terminated by SIGHUP. */
@@ -42,7 +40,8 @@ final class SighupHandler {
             signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), proxy);
         } catch (ReflectiveOperationException e) {
-            LOGGER.debug("SIGHUP is not supported on this platform: cause={}", e.toString());
+            LoggerFactory.getLogger(SighupHandler.class)
+                    .debug("SIGHUP is not supported on this platform: cause={}", e.toString());
         }
     }
 

@@ -5,10 +5,11 @@ import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.Limits;
 import io.epona.protocol.Durability;
+import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
+import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.protocol.tls.TlsReloadCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -61,9 +62,6 @@ public final class BrokerConfigurer {
         } else {
             tls.ifPresent(builder::tls);
         }
-        httpTls(configuration)
-                .filter(http -> http.files().trust() != null)
-                .ifPresent(http -> builder.reloadCheck(new TlsReloadCheck(http)));
         return builder;
     }
 
@@ -114,14 +112,20 @@ public final class BrokerConfigurer {
         return ClientCertificates.valueOf(configuration.text(key).toUpperCase(Locale.ROOT));
     }
 
-    /** Returns the files of each configured certificate, by the key of its setting. */
-    public static Map<String, TlsFiles> certificates(ServerConfiguration configuration) {
-        Map<String, TlsFiles> files = new HashMap<>();
-        tls(configuration).ifPresent(tls -> files.put(ConfigKey.TLS_CERTIFICATE.key(), tls.files()));
-        if (configuration.has(ConfigKey.CLUSTER_MEMBERS) && configuration.has(ConfigKey.CLUSTER_TLS_CERTIFICATE)) {
-            files.put(ConfigKey.CLUSTER_TLS_CERTIFICATE.key(), ClusterNodeConfigurer.tlsFiles(configuration));
+    /** Returns each configured certificate, reloaded by the rules of its port, by the key of its setting. */
+    public static Map<String, ReloadingSslContext> certificates(ServerConfiguration configuration) {
+        Map<String, ReloadingSslContext> contexts = new HashMap<>();
+        try {
+            Optional<ServerTls> tls = tls(configuration);
+            if (tls.isPresent()) {
+                contexts.put(ConfigKey.TLS_CERTIFICATE.key(), new ReloadingSslContext(tls.get()));
+            }
+            ClusterNodeConfigurer.tlsContext(configuration)
+                    .ifPresent(context -> contexts.put(ConfigKey.CLUSTER_TLS_CERTIFICATE.key(), context));
+        } catch (TlsException | IllegalArgumentException e) {
+            // The port that uses the files reports the reason, and prevents the start.
         }
-        return files;
+        return contexts;
     }
 
     static Path path(ServerConfiguration configuration, ConfigKey key) {

@@ -4,14 +4,19 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
 import io.epona.cluster.AeronAgreement;
+import io.epona.cluster.ClusterMember;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
-import io.epona.protocol.tls.ServerTls;
+import io.epona.cluster.net.InterNodeTls;
+import io.epona.protocol.tls.ReloadingSslContext;
+import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.protocol.tls.TlsReloadCheck;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Starts a cluster node from a configuration. */
 public final class ClusterNodeConfigurer {
@@ -61,12 +66,8 @@ public final class ClusterNodeConfigurer {
                 configuration.number(ConfigKey.CLUSTER_LOG_LENGTH),
                 configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS),
                 network(configuration));
-        TlsFiles tls = network(configuration).tls();
-        if (tls != null) {
-            settings.reloadCheck(new TlsReloadCheck(new ServerTls(tls, ServerTls.ClientCertificates.REQUIRED)));
-        }
-        return BrokerNode.start(
-                settings, new AeronAgreement(cluster, new ClusterSettingHashes(configuration)), onServing);
+        AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
+        return BrokerNode.start(settings.reloadCheck(agreement::reloadError), agreement, onServing);
     }
 
     /**
@@ -83,7 +84,21 @@ public final class ClusterNodeConfigurer {
                 configuration.flag(ConfigKey.CLUSTER_TLS_REQUIRED));
     }
 
-    static TlsFiles tlsFiles(ServerConfiguration configuration) {
+    /** Empty if the nodes use no TLS, or this one's number is invalid. */
+    static Optional<ReloadingSslContext> tlsContext(ServerConfiguration configuration) throws TlsException {
+        if (!Stream.of(ConfigKey.CLUSTER_MEMBERS, ConfigKey.CLUSTER_NODE, ConfigKey.CLUSTER_TLS_CERTIFICATE)
+                .allMatch(configuration::has)) {
+            return Optional.empty();
+        }
+        List<ClusterMember> members = ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS));
+        int node = configuration.integer(ConfigKey.CLUSTER_NODE);
+        return node < members.size()
+                ? Optional.of(InterNodeTls.context(
+                        tlsFiles(configuration), members.get(node).host()))
+                : Optional.empty();
+    }
+
+    private static TlsFiles tlsFiles(ServerConfiguration configuration) {
         return new TlsFiles(
                 BrokerConfigurer.path(configuration, ConfigKey.CLUSTER_TLS_CERTIFICATE),
                 BrokerConfigurer.path(configuration, ConfigKey.CLUSTER_TLS_KEY),

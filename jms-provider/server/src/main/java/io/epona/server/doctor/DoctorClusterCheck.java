@@ -55,7 +55,7 @@ final class DoctorClusterCheck {
                 if (node != own) {
                     checkPorts(node, members.get(node), datagramLength);
                 } else if (tls != null) {
-                    InterNodeTls.requireCertificateFor(members.get(node).host(), tls);
+                    InterNodeTls.context(tls, members.get(node).host());
                 }
             }
         } catch (IllegalArgumentException | TlsException e) {

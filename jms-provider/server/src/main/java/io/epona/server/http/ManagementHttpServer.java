@@ -5,6 +5,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.ProcessLimits;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.server.config.BrokerConfigurer;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +59,9 @@ public final class ManagementHttpServer implements AutoCloseable {
     // Each is null if its port is disabled.
     private HttpListener management;
     private HttpListener probes;
+
+    /** Null unless the management port uses TLS. */
+    private ReloadingSslContext tlsContext;
 
     private ManagementHttpServer(ServerConfiguration configuration, long timeoutMs) {
         this.timeoutMs = timeoutMs;
@@ -134,8 +137,8 @@ public final class ManagementHttpServer implements AutoCloseable {
         routes.add(new PrometheusMetricsHandler(local, process, true).route());
         routes.addAll(more);
         HttpRouter router = new HttpRouter(new CrossSiteRequestGuard(host, isLocal), logins, routes);
-        management =
-                new HttpListener(host, tls.isEmpty() ? null : context(tls.get()), router, socketLimit(), timeoutMs);
+        tlsContext = tls.isEmpty() ? null : context(tls.get());
+        management = new HttpListener(host, tlsContext, router, socketLimit(), timeoutMs);
         bindManagementPort(configuration, host);
     }
 
@@ -147,12 +150,17 @@ public final class ManagementHttpServer implements AutoCloseable {
         return address.getAddress().isLoopbackAddress();
     }
 
-    private static SSLContext context(ServerTls tls) throws IOException {
+    private static ReloadingSslContext context(ServerTls tls) throws IOException {
         try {
-            return tls.context();
+            return new ReloadingSslContext(tls);
         } catch (TlsException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** Reloads changed certificate files, and so may block. Returns why they are not in force, or an empty string. */
+    public String reloadError() {
+        return tlsContext == null ? "" : tlsContext.reloadError();
     }
 
     private void bindManagementPort(ServerConfiguration configuration, String host) throws IOException {

@@ -1,7 +1,7 @@
 package io.epona.server.monitor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.epona.protocol.tls.TlsFiles;
+import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.server.BuildVersion;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -30,11 +30,11 @@ public final class ProcessMetrics {
     private static final double MS_PER_SECOND = 1e3;
     private static final double NS_PER_SECOND = 1e9;
 
-    private final Map<String, CertificateExpiry> certificates = new HashMap<>();
+    private final Map<String, ReloadingSslContext> certificates;
 
-    /** @param certificates the files of each certificate in use, by the key of its setting */
-    public ProcessMetrics(Map<String, TlsFiles> certificates) {
-        certificates.forEach((setting, files) -> this.certificates.put(setting, new CertificateExpiry(files)));
+    /** @param certificates each certificate in use, by the key of its setting */
+    public ProcessMetrics(Map<String, ReloadingSslContext> certificates) {
+        this.certificates = certificates;
     }
 
     /** May read the certificate files. */
@@ -61,9 +61,8 @@ public final class ProcessMetrics {
 
     private MetricSnapshot certificateExpiries() {
         Map<Labels, Long> times = new HashMap<>();
-        certificates.forEach((setting, certificate) -> certificate
-                .read()
-                .ifPresent(expiry -> times.put(Labels.of("setting", setting), expiry.getEpochSecond())));
+        certificates.forEach((setting, certificate) -> times.put(
+                Labels.of("setting", setting), certificate.validUntil().getEpochSecond()));
         return gauge(
                 "epona_certificate_expiry_time_seconds",
                 "Unix time of the earliest expiry in the certificate chain of each `setting`",

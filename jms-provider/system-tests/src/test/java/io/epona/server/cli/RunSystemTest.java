@@ -1,5 +1,7 @@
 package io.epona.server.cli;
 
+import java.nio.charset.StandardCharsets;
+import java.io.OutputStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,6 +55,40 @@ class RunSystemTest {
             broker.awaitLog("nothing to reload", 1);
             assertEquals(0, broker.terminate());
         }
+    }
+
+    @Test
+    void shouldDeferAReloadSignalThatArrivesDuringStartup() throws Exception {
+        Path config = pipe();
+        try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--config", config.toString())) {
+            try (OutputStream settings = Files.newOutputStream(config)) {
+                broker.hangUp();
+                settings.write("http.port=-1\n".getBytes(StandardCharsets.UTF_8));
+            }
+
+            broker.awaitReady();
+            broker.awaitLog("nothing to reload", 1);
+            assertEquals(0, broker.terminate());
+        }
+    }
+
+    @Test
+    void shouldStopWithSuccessDuringStartup() throws Exception {
+        Path config = pipe();
+        try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--config", config.toString());
+                OutputStream settings = Files.newOutputStream(config)) {
+            settings.write('#');
+
+            assertEquals(0, broker.terminate());
+            assertEquals(List.of("Epona stopped"), broker.out());
+        }
+    }
+
+    /** Opening it waits for the broker to open it, too, and the broker's startup waits until it is closed. */
+    private Path pipe() throws Exception {
+        Path pipe = directory.resolve("epona.properties");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        return pipe;
     }
 
     @Test

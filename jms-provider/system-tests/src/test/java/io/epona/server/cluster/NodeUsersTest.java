@@ -1,5 +1,6 @@
 package io.epona.server.cluster;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,6 +59,28 @@ class NodeUsersTest {
                     JMSSecurityRuntimeException.class,
                     () -> new EponaConnectionFactory(uri).createContext("alice", PASSWORD));
             assertEquals(uri, node.serving().orElseThrow().uri());
+        }
+    }
+
+    @Test
+    void shouldKeepTheLastValidUsersThroughFailovers() throws Exception {
+        add("alice");
+        Path users = directory.resolve("users");
+        InMemoryConsensus cluster = new InMemoryConsensus(new Random(1));
+        try (InMemoryNodes nodes = new InMemoryNodes(directory, cluster, builder -> builder.users(users))) {
+            nodes.elect(0);
+            awaitFile(nodes.journal(1));
+            awaitFile(nodes.journal(2));
+            add("bob");
+            for (int node : List.of(0, 1, 2)) {
+                InMemoryNodes.await(() -> nodes.node(node).users().orElseThrow().user("bob") != null, "bob is known");
+            }
+            Files.writeString(users, "half a\n");
+
+            for (int node : List.of(1, 0)) {
+                nodes.elect(node);
+                new EponaConnectionFactory(nodes.uri()).createContext("bob", PASSWORD).close();
+            }
         }
     }
 

@@ -1,0 +1,69 @@
+package io.epona.cluster.clock;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.PeerClocks;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs when this node's clock disagrees with the others', and decides when it must step down for that: only if a quorum
+ * of healthy members with agreeing clocks can take over. Until then it leads by their time. For one thread.
+ */
+public final class ClockOffsetMonitor {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClockOffsetMonitor.class);
+
+    /** Long enough for new measurements, as after the machine was suspended or all clocks were stepped. */
+    private static final long CONFIRMATION_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Members that reach the leader may not reach each other, and each step-down would then cost an outage. */
+    private static final long RETRY_NS = TimeUnit.MINUTES.toNanos(5);
+
+    private boolean isWrong;
+    private long wrongSinceNs;
+    private boolean isLogged;
+    private boolean isAwaitingSuccessor;
+    private long steppedDownNs;
+
+    /**
+     * Called in each round of the node's health checks.
+     *
+     * @param offsetsMs see {@link PeerClockPoller#offsetsMs}
+     * @return whether the node must step down now
+     */
+    public boolean run(ClusterView view, Map<Integer, Long> offsetsMs, long nowNs) {
+        long offsetMs = offsetsMs.get(view.node());
+        wrongSinceNs = isWrong ? wrongSinceNs : nowNs;
+        isWrong = !agrees(offsetMs);
+        boolean isConfirmed = isWrong && nowNs - wrongSinceNs >= CONFIRMATION_NS;
+        if (isConfirmed && !isLogged) {
+            LOGGER.warn("clock disagrees with the other nodes', synchronize it: offsetMs={}", offsetMs);
+        } else if (!isConfirmed && isLogged) {
+            LOGGER.info("clock agrees with the other nodes' again");
+        }
+        isLogged = isConfirmed;
+        boolean isLeader = view.self().role() == ClusterView.Role.LEADER;
+        isAwaitingSuccessor &= (isLeader || view.leader().isEmpty()) && nowNs - steppedDownNs < RETRY_NS;
+        if (!isConfirmed || !isLeader || isAwaitingSuccessor || !canOthersTakeOver(view, offsetsMs)) {
+            return false;
+        }
+        LOGGER.warn("leader steps down, since its clock disagrees with the majority: offsetMs={}", offsetMs);
+        isAwaitingSuccessor = true;
+        steppedDownNs = nowNs;
+        return true;
+    }
+
+    private static boolean canOthersTakeOver(ClusterView view, Map<Integer, Long> offsetsMs) {
+        long agreeing = view.members().stream()
+                .filter(member -> member.role().isHealthy())
+                .map(member -> offsetsMs.get(member.node()))
+                .filter(offsetMs -> offsetMs != null && agrees(offsetMs))
+                .count();
+        return agreeing >= view.quorum() && view.canStop(view.node());
+    }
+
+    private static boolean agrees(long offsetMs) {
+        return Math.abs(offsetMs) <= PeerClocks.TOLERANCE_MS;
+    }
+}

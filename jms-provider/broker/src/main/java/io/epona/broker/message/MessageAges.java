@@ -1,0 +1,101 @@
+package io.epona.broker.message;
+
+import java.util.Iterator;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Relates message numbers to ages. A number is normally its message's arrival time in microseconds. Numbers never go back,
+ * however, so after the clock was set back they are ahead of it, and would make every message look new until it catches up.
+ * Meanwhile this class samples the last number by the monotonic clock.
+ *
+ * <p>A sample proves a minimum age, whether the clock was wrong before the step or is wrong after it. No message therefore
+ * counts as older because the clock was set back. Event loop only.
+ */
+public final class MessageAges {
+    /** A burst of over a thousand messages per millisecond takes the numbers up to about this far ahead of the clock. */
+    public static final long BURST_MS = 100;
+
+    /** Samples are thinned out to gaps of this fraction of their age, which leaves fewer than the limit for a century. */
+    private static final int PRECISION = 64;
+
+    private static final int SAMPLE_LIMIT = 4_096;
+
+    private final EpochClock clock;
+
+    /** The last number at each monotonic time in milliseconds; empty unless the numbers are ahead of the clock. */
+    private final TreeMap<Long, Long> samples = new TreeMap<>();
+
+    private LongSupplier nanoTime;
+
+    public MessageAges(EpochClock clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Called in each duty cycle.
+     *
+     * @param monotonicNs the event loop's clock
+     */
+    public void sample(long lastNumber, LongSupplier monotonicNs) {
+        nanoTime = monotonicNs;
+        if (TimeUnit.MICROSECONDS.toMillis(lastNumber) <= clock.time() + BURST_MS) {
+            samples.clear();
+        } else if (samples.isEmpty() || samples.lastEntry().getValue() != lastNumber) {
+            samples.put(monotonicMs(), lastNumber);
+            if (samples.size() > SAMPLE_LIMIT) {
+                thinOut();
+            }
+        }
+    }
+
+    /** Keeps the first and last sample, and those without which a gap would be too long. */
+    private void thinOut() {
+        long nowMs = monotonicMs();
+        long keptMs = samples.firstKey();
+        Iterator<Long> inner =
+                samples.subMap(keptMs, false, samples.lastKey(), false).keySet().iterator();
+        while (inner.hasNext()) {
+            long timeMs = inner.next();
+            long nextMs = samples.higherKey(timeMs);
+            if (nextMs - keptMs <= (nowMs - nextMs) / PRECISION) {
+                inner.remove();
+            } else {
+                keptMs = timeMs;
+            }
+        }
+    }
+
+    private long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
+    }
+
+    /** The number up to which messages arrived before a time. */
+    public long lastNumberBefore(long timeMs) {
+        long number = TimeUnit.MILLISECONDS.toMicros(timeMs);
+        Map.Entry<Long, Long> sample =
+                samples.isEmpty() ? null : samples.lowerEntry(monotonicMs() - (clock.time() - timeMs));
+        return sample == null ? number : Math.max(number, sample.getValue());
+    }
+
+    /** Whether the message with this number had arrived by a time. */
+    public boolean hasArrivedBy(long number, long timeMs) {
+        return TimeUnit.MICROSECONDS.toMillis(number) <= timeMs || number <= lastNumberBefore(timeMs);
+    }
+
+    /** The arrival time of the message with this number. */
+    public long arrivalMs(long number) {
+        long timeMs = TimeUnit.MICROSECONDS.toMillis(number);
+        if (!samples.isEmpty()) {
+            for (Map.Entry<Long, Long> sample : samples.entrySet()) {
+                if (sample.getValue() >= number) {
+                    return Math.min(timeMs, clock.time() - (monotonicMs() - sample.getKey()));
+                }
+            }
+        }
+        return timeMs;
+    }
+}

@@ -1,0 +1,128 @@
+package io.epona.server.certificate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.cluster.net.InterNodeTls;
+import io.epona.protocol.tls.ReloadingSslContext;
+import io.epona.protocol.tls.ServerTls;
+import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files that are well-formed, but that peers would reject, do not replace those in force. */
+@Tag("slow")
+class CertificateReloadTest {
+    private static final String HOST = "node0.example";
+
+    @TempDir
+    private static Path issued;
+
+    private static TestCertificateAuthority authority;
+    private static TestCertificateAuthority nextAuthority;
+    private static Path valid;
+    private static Path ofAnotherHost;
+    private static Path ofNextAuthority;
+    private static Path serverOnly;
+    private static Path clientOnly;
+
+    @TempDir
+    private Path directory;
+
+    private TlsFiles files;
+
+    @BeforeAll
+    static void issue() throws Exception {
+        authority = TestCertificateAuthority.in(issued);
+        nextAuthority = TestCertificateAuthority.in(issued.resolve("next"));
+        valid = authority.issueToHost("valid", List.of(HOST), 2);
+        ofAnotherHost = authority.issueToHost("other", List.of("node1.example"), 3);
+        ofNextAuthority = nextAuthority.issueToHost("next", List.of(HOST), 3);
+        serverOnly = authority.issue("server", "CN=node", 3, "-ext", "san=dns:" + HOST, "-ext", "eku=serverAuth");
+        clientOnly = authority.issue("client", "CN=node", 3, "-ext", "san=dns:" + HOST, "-ext", "eku=clientAuth");
+    }
+
+    @BeforeEach
+    void install() throws IOException {
+        files = new TlsFiles(directory.resolve("node.pem"), null, null, directory.resolve("trust.pem"));
+        replace(files.certificate(), valid);
+        replace(files.trust(), authority.certificate());
+    }
+
+    private void replace(Path file, Path... sources) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (Path source : sources) {
+            text.append(Files.readString(source));
+        }
+        Files.move(Files.writeString(directory.resolve("draft"), text), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void assertRejected(ReloadingSslContext context, Path file, Path source, String reason) throws IOException {
+        Instant inForce = context.validUntil();
+
+        replace(file, source);
+
+        assertTrue(context.reloadError().contains(reason), context::reloadError);
+        assertEquals(inForce, context.validUntil());
+    }
+
+    @Test
+    void shouldKeepANodesCertificateIfTheOtherNodesWouldRejectTheNewOne() throws Exception {
+        ReloadingSslContext node = InterNodeTls.context(files, HOST);
+
+        assertRejected(node, files.certificate(), ofAnotherHost, "is not for this node's host");
+        assertRejected(node, files.certificate(), serverOnly, "missing=clientAuth");
+        assertRejected(node, files.certificate(), clientOnly, "missing=serverAuth");
+        assertRejected(node, files.certificate(), ofNextAuthority, "cluster.tls.trust rejects");
+
+        replace(files.certificate(), valid);
+        assertEquals("", node.reloadError());
+        assertRejected(node, files.trust(), nextAuthority.certificate(), "cluster.tls.trust rejects");
+    }
+
+    @Test
+    void shouldNotStartANodeThatCannotConnectToTheOthers() throws Exception {
+        replace(files.certificate(), serverOnly);
+
+        assertThrows(TlsException.class, () -> InterNodeTls.context(files, HOST));
+    }
+
+    @Test
+    void shouldAcceptEachStepOfACaRotation() throws Exception {
+        ReloadingSslContext node = InterNodeTls.context(files, HOST);
+        Instant first = node.validUntil();
+
+        replace(files.trust(), authority.certificate(), nextAuthority.certificate());
+        assertEquals("", node.reloadError());
+        replace(files.certificate(), ofNextAuthority);
+        assertEquals("", node.reloadError());
+        replace(files.trust(), nextAuthority.certificate());
+        assertEquals("", node.reloadError());
+
+        assertNotEquals(first, node.validUntil());
+    }
+
+    @Test
+    void shouldKeepABrokersCertificateIfEveryClientWouldRejectTheNewOne() throws Exception {
+        ReloadingSslContext broker =
+                new ReloadingSslContext(new ServerTls(files, ServerTls.ClientCertificates.OPTIONAL));
+
+        assertRejected(broker, files.certificate(), ofAnotherHost, "none of the former hosts");
+        assertRejected(broker, files.certificate(), clientOnly, "missing=serverAuth");
+
+        replace(files.certificate(), ofNextAuthority);
+        assertEquals("", broker.reloadError());
+    }
+}
