@@ -202,6 +202,16 @@ groups:
           severity: warning
         annotations:
           summary: "replication to node {{ $labels.member }} lags by {{ $value | humanizeDuration }}: see epona status"
+      - alert: EponaClusterClockOffset
+        expr: >-
+          max by (job, cluster, member) (
+            abs(epona_cluster_member_clock_offset_seconds) and epona_cluster_member_silence_seconds < 5
+          ) > 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the clock of node {{ $labels.member }} is off by {{ $value | humanizeDuration }}: synchronize it"
       - alert: EponaClusterFrequentElections
         expr: max by (job, cluster) (increase(epona_cluster_elections_total[15m])) > 5
         labels:

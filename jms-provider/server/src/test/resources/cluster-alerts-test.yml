@@ -50,6 +50,18 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{alertname="EponaClusterReplicationLag", severity="warning", member="2"}', value: 1}
+  - name: a clock offset in either direction is a warning if it lasts
+    interval: 1m
+    input_series:
+      - {series: 'epona_cluster_member_clock_offset_seconds{job="epona", instance="n0", member="1"}', values: '0.9x4 7200'}
+      - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="1"}', values: '0.5x5'}
+      - {series: 'epona_cluster_member_clock_offset_seconds{job="epona", instance="n0", member="2"}', values: '-1.5x5'}
+      - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="2"}', values: '0.5x5'}
+    promql_expr_test:
+      - expr: count by (alertname, severity, instance, member) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="EponaClusterClockOffset", severity="warning", member="2"}', value: 1}
   - name: no quorum and divergence are critical
     interval: 1m
     input_series:

@@ -206,8 +206,12 @@ public final class AeronAgreement implements Agreement {
         List<ClusterView.Member> members = peers.members(own);
         long dropped =
                 network.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
-        return Optional.of(
-                new ClusterView(settings.node(), own == null ? 0 : own.clusterId(), members, counters.read(dropped)));
+        return Optional.of(new ClusterView(
+                settings.node(),
+                own == null ? 0 : own.clusterId(),
+                members,
+                counters.read(dropped),
+                clocks.offsetsMs(settings.node())));
     }
 
     /** This node, as its peers and the health monitor see it. */
@@ -276,11 +280,6 @@ public final class AeronAgreement implements Agreement {
         @Override
         public long timeMs() {
             return clock.time();
-        }
-
-        @Override
-        public Map<Integer, Long> clockOffsetsMs() {
-            return clocks.offsetsMs(settings.node());
         }
 
         @Override

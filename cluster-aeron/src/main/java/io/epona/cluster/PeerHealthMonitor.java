@@ -43,9 +43,6 @@ final class PeerHealthMonitor implements AutoCloseable {
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
         Optional<ClusterView> view();
-
-        /** How far each known clock is ahead of the median, by node. */
-        Map<Integer, Long> clockOffsetsMs();
     }
 
     /** @param settings for each key that must be the same on all nodes, a hash of its value */
@@ -113,7 +110,7 @@ final class PeerHealthMonitor implements AutoCloseable {
         if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
         }
-        if (clockOffset.run(view, node.clockOffsetsMs(), System.nanoTime())) {
+        if (clockOffset.run(view, System.nanoTime())) {
             membership.stepDown();
         }
         disk.run(membership, own, reports, view);

@@ -76,6 +76,11 @@ class ClusterJoinCoordinatorTest {
                     }
 
                     @Override
+                    public long timeMs() {
+                        throw new UnsupportedOperationException("no clock");
+                    }
+
+                    @Override
                     public void scrub() {
                         throw new UnsupportedOperationException("no files");
                     }

@@ -1,9 +1,5 @@
 package io.epona.cluster;
 
-import org.agrona.concurrent.SystemEpochClock;
-import java.util.function.UnaryOperator;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
@@ -27,12 +23,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.concurrent.SystemEpochClock;
 
 /** Real nodes with brokers in this process, with the shortest Raft log. For one thread. */
 final class LocalCluster implements AutoCloseable {
@@ -101,7 +101,8 @@ final class LocalCluster implements AutoCloseable {
                     .resumeGraceMs(0)
                     .scrubRate(0)
                     .journal(journal -> journal.segmentLength(4 * MIB));
-            agreements[node] = new AeronAgreement(settings(node), Map::of, () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
+            agreements[node] = new AeronAgreement(
+                    settings(node), Map::of, () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
             nodes[node] = BrokerNode.start(brokerSettings.apply(broker), agreements[node], serving -> {});
         }
     }

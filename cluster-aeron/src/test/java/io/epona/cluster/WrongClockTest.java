@@ -1,6 +1,7 @@
 package io.epona.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.JMSContext;
@@ -32,6 +33,8 @@ class WrongClockTest {
             cluster.setClockAhead(wrong, 2 * HOUR_MS);
             sendWithAnHourToLiveAndDelay(cluster, "two nodes");
             assertEquals(List.of("before", "two nodes"), cluster.browse());
+
+            assertTrue(cluster.view(wrong).isClockWrong(cluster.view(wrong).self()));
 
             cluster.start(late);
             cluster.await(

@@ -1,8 +1,6 @@
 package io.epona.cluster.clock;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.broker.replica.PeerClocks;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +27,12 @@ public final class ClockOffsetMonitor {
     /**
      * Called in each round of the node's health checks.
      *
-     * @param offsetsMs see {@link PeerClockPoller#offsetsMs}
      * @return whether the node must step down now
      */
-    public boolean run(ClusterView view, Map<Integer, Long> offsetsMs, long nowNs) {
-        long offsetMs = offsetsMs.get(view.node());
+    public boolean run(ClusterView view, long nowNs) {
+        long offsetMs = view.clockOffsetMs(view.self());
         wrongSinceNs = isWrong ? wrongSinceNs : nowNs;
-        isWrong = !agrees(offsetMs);
+        isWrong = view.isClockWrong(view.self());
         boolean isConfirmed = isWrong && nowNs - wrongSinceNs >= CONFIRMATION_NS;
         if (isConfirmed && !isLogged) {
             LOGGER.warn("clock disagrees with the other nodes', synchronize it: offsetMs={}", offsetMs);
@@ -45,7 +42,7 @@ public final class ClockOffsetMonitor {
         isLogged = isConfirmed;
         boolean isLeader = view.self().role() == ClusterView.Role.LEADER;
         isAwaitingSuccessor &= (isLeader || view.leader().isEmpty()) && nowNs - steppedDownNs < RETRY_NS;
-        if (!isConfirmed || !isLeader || isAwaitingSuccessor || !canOthersTakeOver(view, offsetsMs)) {
+        if (!isConfirmed || !isLeader || isAwaitingSuccessor || !canOthersTakeOver(view)) {
             return false;
         }
         LOGGER.warn("leader steps down, since its clock disagrees with the majority: offsetMs={}", offsetMs);
@@ -54,16 +51,11 @@ public final class ClockOffsetMonitor {
         return true;
     }
 
-    private static boolean canOthersTakeOver(ClusterView view, Map<Integer, Long> offsetsMs) {
+    private static boolean canOthersTakeOver(ClusterView view) {
         long agreeing = view.members().stream()
                 .filter(member -> member.role().isHealthy())
-                .map(member -> offsetsMs.get(member.node()))
-                .filter(offsetMs -> offsetMs != null && agrees(offsetMs))
+                .filter(member -> view.clockOffsetsMs().containsKey(member.node()) && !view.isClockWrong(member))
                 .count();
         return agreeing >= view.quorum() && view.canStop(view.node());
-    }
-
-    private static boolean agrees(long offsetMs) {
-        return Math.abs(offsetMs) <= PeerClocks.TOLERANCE_MS;
     }
 }

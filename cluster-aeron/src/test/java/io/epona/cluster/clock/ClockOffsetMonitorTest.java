@@ -22,10 +22,12 @@ class ClockOffsetMonitorTest {
                 0,
                 1,
                 IntStream.range(0, roles.length)
-                        .mapToObj(node -> new ClusterView.Member(node, "", roles[node], 1, 0, 0, 0, 0, false, ""))
+                        .mapToObj(node ->
+                                new ClusterView.Member(node, "", roles[node], 1, 0, 0, 0, 0, false, "", 0, Map.of()))
                         .toList(),
-                new ClusterView.Counters(0, 0, 0, 0, 0));
-        return IntStream.range(0, 5).anyMatch(round -> monitor.run(view, offsetsMs, nowNs += TimeUnit.SECONDS.toNanos(1)));
+                new ClusterView.Counters(0, 0, 0, 0, 0),
+                offsetsMs);
+        return IntStream.range(0, 5).anyMatch(round -> monitor.run(view, nowNs += TimeUnit.SECONDS.toNanos(1)));
     }
 
     @Test

@@ -26,6 +26,7 @@ final class ClusterReport implements Report {
             "alarm",
             "lagMs",
             "echoAgesMs",
+            "clockOffsetMs",
             "reportedBy",
             "clusterId",
             "elections",
@@ -77,6 +78,7 @@ final class ClusterReport implements Report {
                 member.echoAgesMs().entrySet().stream()
                         .map(age -> age.getKey() + "=" + age.getValue())
                         .collect(Collectors.joining(",")),
+                view.clockOffsetMs(member),
                 (long) view.node(),
                 view.clusterId(),
                 counters.elections(),

@@ -12,8 +12,10 @@ import java.util.Optional;
  * @param node the number of the node whose view this is
  * @param clusterId 0 until all nodes support cluster ids
  * @param members in the order of their numbers
+ * @param clockOffsetsMs for each member whose clock is known, how far that is ahead of the median of them all
  */
-public record ClusterView(int node, long clusterId, List<Member> members, Counters counters) {
+public record ClusterView(
+        int node, long clusterId, List<Member> members, Counters counters, Map<Integer, Long> clockOffsetsMs) {
     /** A member with a longer {@link Member#lagMs} is not healthy. */
     public static final long MAX_LAG_MS = 3_000;
 
@@ -115,6 +117,16 @@ public record ClusterView(int node, long clusterId, List<Member> members, Counte
     public long lag(Member member) {
         return leader().map(leader -> Math.max(0, leader.logPosition() - member.logPosition()))
                 .orElse(0L);
+    }
+
+    /** 0 if the member's clock is not known. */
+    public long clockOffsetMs(Member member) {
+        return clockOffsetsMs.getOrDefault(member.node(), 0L);
+    }
+
+    /** Whether the member's clock is known to disagree with the others'. */
+    public boolean isClockWrong(Member member) {
+        return Math.abs(clockOffsetMs(member)) > PeerClocks.TOLERANCE_MS;
     }
 
     /** How many members a commit takes. */

@@ -27,7 +27,7 @@ class ClusterViewTest {
         while (members.size() < size) {
             members.add(member(members.size(), Role.FOLLOWER, Map.of()));
         }
-        return new ClusterView(0, 0, members, null);
+        return new ClusterView(0, 0, members, null, Map.of());
     }
 
     @Test

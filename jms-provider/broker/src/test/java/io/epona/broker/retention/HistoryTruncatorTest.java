@@ -1,6 +1,5 @@
 package io.epona.broker.retention;
 
-import io.epona.broker.message.MessageAges;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import io.epona.broker.history.HistoryArchive;
 import io.epona.broker.history.HistoryGaps;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.EffectsSchemaVersions;
@@ -52,7 +52,8 @@ class HistoryTruncatorTest {
         long length = archive.all().stream()
                 .mapToLong(each -> each.retainedLengthAfter(0))
                 .sum();
-        new HistoryTruncator(journal, archive, new MessageAges(() -> nowMs)).truncate(last, nowMs, length, isDiskFilling);
+        new HistoryTruncator(journal, archive, new MessageAges(() -> nowMs))
+                .truncate(last, nowMs, length, isDiskFilling);
     }
 
     @ParameterizedTest

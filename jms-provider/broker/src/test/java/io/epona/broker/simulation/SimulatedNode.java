@@ -1,7 +1,5 @@
 package io.epona.broker.simulation;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.epona.broker.backup.BackupReader;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.SimulatedCluster;
@@ -18,7 +16,9 @@ import io.epona.testing.driver.ModelTestRestartKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;

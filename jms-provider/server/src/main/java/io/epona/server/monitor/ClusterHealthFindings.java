@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class ClusterHealthFindings {
     private ClusterHealthFindings() {}
 
-    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, then broken links. */
+    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, then wrong clocks. */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
         for (Member member : view.members()) {
@@ -36,7 +36,20 @@ public final class ClusterHealthFindings {
         }
         view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
         findings.addAll(ofLinks(view));
+        view.members().stream()
+                .filter(member -> member.role() != ClusterView.Role.UNREACHABLE && view.isClockWrong(member))
+                .forEach(member -> findings.add(wrongClock(member, view.clockOffsetMs(member))));
         return findings;
+    }
+
+    private static HealthFinding wrongClock(Member member, long offsetMs) {
+        String state = "has a clock that is " + (offsetMs > 0 ? "ahead of" : "behind") + " the other nodes'";
+        String remedy = "synchronize the clocks with NTP";
+        return new HealthFinding(
+                subject(member),
+                state + ": address=" + member.address() + " offsetMs=" + offsetMs,
+                remedy,
+                "Node " + member.node() + " " + state + ". " + FindingPhrases.sentence(remedy));
     }
 
     /** Followers need the links between them only after a failover, so nothing else shows that one is broken. */

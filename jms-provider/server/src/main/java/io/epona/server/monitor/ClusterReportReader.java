@@ -43,7 +43,10 @@ public final class ClusterReportReader {
                         number(first, "resyncs"),
                         number(first, "droppedDatagrams"),
                         number(first, "resyncCopiedBytes"),
-                        number(first, "resyncTotalBytes")));
+                        number(first, "resyncTotalBytes")),
+                // Earlier releases lack this column.
+                rows.stream().collect(Collectors.toMap(row -> (int) number(row, "node"), row ->
+                        (Long) row.getOrDefault("clockOffsetMs", 0L))));
     }
 
     private static ClusterView.Member member(Map<String, Object> row) {

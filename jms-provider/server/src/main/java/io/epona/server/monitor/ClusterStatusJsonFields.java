@@ -58,6 +58,7 @@ public final class ClusterStatusJsonFields {
         fields.put("behind", view.lag(member));
         fields.put("lagMs", member.lagMs());
         fields.put("silentMs", member.silentMs());
+        fields.put("clockOffsetMs", view.clockOffsetMs(member));
         fields.put("healthy", member.role().isHealthy());
         fields.put("canStop", view.canStop(member.node()));
         fields.put("encrypted", member.isEncrypted());

@@ -350,6 +350,12 @@ public enum PrometheusMetric {
             "lag_seconds",
             "lagMs",
             "Time since the member had last acknowledged all of the leader's log and answered a full-size datagram"),
+    /** Clock skew. */
+    MEMBER_CLOCK_OFFSET(
+            MetricScope.MEMBER,
+            "clock_offset_seconds",
+            "clockOffsetMs",
+            "How far the member's clock is ahead of the median of all members' clocks; 0 if it is not known"),
     /** Time since the last response. */
     MEMBER_SILENCE(
             MetricScope.MEMBER, "silence_seconds", "silentMs", "Time since the member last responded to this node"),

@@ -1,7 +1,5 @@
 package io.epona.server.cli;
 
-import java.nio.charset.StandardCharsets;
-import java.io.OutputStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,9 +8,11 @@ import io.epona.demo.FreePortFinder;
 import io.epona.server.shell.CliExitCode;
 import io.epona.system.jvm.QuickJvm;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

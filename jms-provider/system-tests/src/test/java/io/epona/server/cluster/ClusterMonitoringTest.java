@@ -125,6 +125,23 @@ class ClusterMonitoringTest {
     }
 
     @Test
+    void shouldReportAWrongClock() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportClockOffset(1, 1_000);
+            nodes.cluster().reportClockOffset(2, -2_000);
+
+            assertResponse(nodes.get(0, "/metrics"), 200, "epona_cluster_member_clock_offset_seconds{member=\"2\"} -2");
+            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            assertEquals(4, status.exitCode());
+            assertTrue(status.toString().contains("! node 2 has a clock that is behind"), status::toString);
+            assertEquals(
+                    1,
+                    status.out().stream().filter(line -> line.startsWith("! ")).count(),
+                    status::toString);
+        }
+    }
+
+    @Test
     void shouldNotCountALaggingFollowerOrALeaderThatNoQuorumReplicates() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportLag(2, 4_000);

@@ -37,6 +37,7 @@ public final class InMemoryConsensus {
     private final Random random;
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Map<Integer, EpochClock> clocks = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> clockOffsetsMs = new ConcurrentHashMap<>();
     private final Map<Integer, String> alarms = new HashMap<>();
     private final Map<Integer, Long> lagsMs = new HashMap<>();
     private final Map<Integer, Map<Integer, Long>> echoAgesMs = new HashMap<>();
@@ -59,6 +60,10 @@ public final class InMemoryConsensus {
         Node node = new Node(number);
         nodes.put(number, node);
         return node;
+    }
+
+    void reportClockOffset(int node, long offsetMs) {
+        clockOffsetsMs.put(node, offsetMs);
     }
 
     /** Sets a node's wall clock. */
@@ -159,7 +164,8 @@ public final class InMemoryConsensus {
                     lagsMs.getOrDefault(node, 0L),
                     echoAgesMs.getOrDefault(node, Map.of())));
         }
-        return new ClusterView(viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0));
+        return new ClusterView(
+                viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0), Map.copyOf(clockOffsetsMs));
     }
 
     private Role role(int viewer, int node) {

@@ -1,6 +1,5 @@
 package io.epona.server.cluster;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import jakarta.jms.JMSSecurityRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +79,9 @@ class NodeUsersTest {
 
             for (int node : List.of(1, 0)) {
                 nodes.elect(node);
-                new EponaConnectionFactory(nodes.uri()).createContext("bob", PASSWORD).close();
+                new EponaConnectionFactory(nodes.uri())
+                        .createContext("bob", PASSWORD)
+                        .close();
             }
         }
     }
