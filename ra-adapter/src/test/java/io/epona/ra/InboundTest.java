@@ -15,6 +15,7 @@ import io.epona.testing.Ports;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.TemporaryQueue;
 import jakarta.jms.XAJMSContext;
 import jakarta.resource.spi.ActivationSpec;
 import java.nio.file.Path;
@@ -135,6 +136,24 @@ class InboundTest {
         send("in", "order");
 
         assertEquals("branches=1", nextReceived());
+        assertEquals("order", receive("out", TIMEOUT_MS));
+    }
+
+    @Test
+    void shouldCommitADeliveryWhoseRequesterHasGone() throws Exception {
+        try (JMSContext requester = new EponaConnectionFactory(broker.uri()).createContext()) {
+            TemporaryQueue replyTo = requester.createTemporaryQueue();
+            requester.createProducer().setJMSReplyTo(replyTo).send(requester.createQueue("in"), "order");
+            replyTo.delete();
+        }
+
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, message -> {
+            try (JMSContext context = factory.createContext()) {
+                context.createProducer().send(message.getJMSReplyTo(), "done");
+                context.createProducer().send(context.createQueue("out"), message.getBody(String.class));
+            }
+        }));
+
         assertEquals("order", receive("out", TIMEOUT_MS));
     }
 

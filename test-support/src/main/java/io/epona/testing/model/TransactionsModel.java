@@ -72,10 +72,16 @@ public final class TransactionsModel {
         open.keySet().removeIf(session -> session.client() == client);
     }
 
-    /** Whether a destination that it has sent to is missing, or was deleted since. */
+    /** Whether a destination that it has sent to is missing, or was deleted since, and is not temporary. */
     public boolean isDoomed(ModelSessionId session) {
         return sends(session).stream()
+                .filter(send -> !send.message().destination().isTemporary())
                 .anyMatch(send -> send.target() == null || topology.find(send.target().address) != send.target());
+    }
+
+    /** Whether the message is for a temporary destination that is gone. The broker may drop it before the commit. */
+    public boolean isLateReply(ModelMessage message) {
+        return message.destination().isTemporary() && topology.find(message.destination()) == null;
     }
 
     /** Whether a destination that it has sent to is paused or full. */
@@ -162,6 +168,7 @@ public final class TransactionsModel {
     private boolean canDeadLetter(Branch branch) {
         return branch.isChecked()
                 && branch.consumed().isEmpty()
+                && branch.sent().stream().noneMatch(this::isLateReply)
                 && branch.sent().stream().allMatch(message -> deadLetterQueueOf(message) != null);
     }
 

@@ -118,7 +118,10 @@ final class ModelTestProducerSteps {
     static void sendInTransaction(ModelTestRunContext run) {
         ModelSessionId session = transactedSession(run);
         if (session != null) {
-            List<ModelMessage> messages = draw(run, target(run), run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
+            // Its requester may have gone.
+            ModelDestinationName replyTo = run.pick(run.temporaries);
+            ModelDestinationName destination = replyTo != null && run.oneIn(4) ? replyTo : target(run);
+            List<ModelMessage> messages = draw(run, destination, run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
             // Whether a value that has expired by the commit still replaces its predecessor is up to the broker.
             messages.replaceAll(each -> each.labels().key() == null ? each : each.movedTo(each.destination(), 0));
             sendInTransaction(run, session, messages);
@@ -160,6 +163,7 @@ final class ModelTestProducerSteps {
         run.note("create " + address + " for client " + client);
         run.clients.createTemporary(client, address);
         run.model.createTemporary(client, address);
+        run.temporaries.add(address);
     }
 
     static void deleteTemporary(ModelTestRunContext run) {
@@ -174,6 +178,15 @@ final class ModelTestProducerSteps {
         run.expect(isUnused, run.clients.deleteTemporary(temporary.owner(), address));
         if (isUnused) {
             run.model.delete(address);
+            sendLateReplies(run, address);
         }
+    }
+
+    /** Only right after a deletion: a broker that has restarted since accepts them for a while. */
+    private static void sendLateReplies(ModelTestRunContext run, ModelDestinationName deleted) {
+        ModelSessionId session = plainSession(run);
+        List<ModelMessage> replies = draw(run, deleted, run.random.nextInt(1, 4));
+        run.note("send " + session + " " + replies);
+        run.clients.send(session, replies).forEach(result -> run.expect(false, result));
     }
 }

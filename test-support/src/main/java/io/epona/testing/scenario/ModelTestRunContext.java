@@ -46,6 +46,9 @@ final class ModelTestRunContext {
     /** The times at which the clock was set forward, beginning with the start. */
     final List<Long> ticksMs = new ArrayList<>();
 
+    /** The temporary destinations that were created, those that are gone included. */
+    final List<ModelDestinationName> temporaries = new ArrayList<>();
+
     SplittableRandom random;
 
     private final List<String> trace;

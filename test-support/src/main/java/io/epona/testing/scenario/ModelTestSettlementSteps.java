@@ -64,9 +64,10 @@ final class ModelTestSettlementSteps {
     static void prepare(ModelTestRunContext run) {
         ModelSessionId session = busySession(run, each -> each.mode() == ModelSessionId.Mode.XA);
         List<ModelMessageCopy> consumed = session == null ? List.of() : seen(run, session);
+        TransactionsModel transactions = run.model.transactions();
+        // Whether a branch with nothing but late replies is read-only is up to the broker.
         if (session == null
-                || consumed.isEmpty()
-                        && run.model.transactions().pending(session).isEmpty()) {
+                || consumed.isEmpty() && transactions.pending(session).stream().allMatch(transactions::isLateReply)) {
             return;
         }
         String branch = run.clients.branch(session);

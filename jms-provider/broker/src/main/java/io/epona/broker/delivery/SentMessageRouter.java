@@ -6,6 +6,7 @@ import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.history.HistoryGaps;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
@@ -146,6 +147,12 @@ public final class SentMessageRouter {
                         encoded.buffer(),
                         encoded.offset(MessagePart.DESTINATION),
                         encoded.length(MessagePart.DESTINATION));
+    }
+
+    /** Whether a well-formed message is addressed to a temporary destination, which need not exist. */
+    public boolean isForTemporary(StoredMessage message) {
+        read(message);
+        return TemporaryDestinations.isTemporary(encoded.text(MessagePart.DESTINATION));
     }
 
     /** Rejects a malformed message. May be called before the message is due to be processed. */

@@ -133,6 +133,15 @@ public final class SendDestination {
     }
 
     /**
+     * Whether its deletion rolls back the transactions that have sent to it. That of a temporary destination does not:
+     * a reply to a requester that has gone is dropped, as it would be just after the commit. A rollback would make every
+     * retry of the request fail alike.
+     */
+    public boolean failsTransactions() {
+        return isDeleted && !TemporaryDestinations.isTemporary(text);
+    }
+
+    /**
      * Marks the target as deleted, so that producers look up its name again. It drops its queues: wildcard
      * subscriptions outlive a topic, and a deleted topic would not be notified of their deletion.
      */

@@ -265,7 +265,10 @@ public final class BrokerSendPipeline {
         }
     }
 
-    /** The commit publishes and confirms the message. A rejection marks the transaction rollback-only. */
+    /**
+     * The commit publishes and confirms the message. A rejection marks the transaction rollback-only, except that of a
+     * reply to a requester that has gone: see {@link SendDestination#failsTransactions}.
+     */
     private void sendTransacted(StoredMessage message) {
         try {
             if (throttle.isDiskFull()) {
@@ -276,7 +279,12 @@ public final class BrokerSendPipeline {
             transaction.add(target, message);
             backpressure.onAccepted(credit, target.queues(), message.length());
         } catch (RequestRejectedException e) {
-            transaction.addRejected(e.code(), e.getMessage());
+            if (e.code() == ErrorCode.INVALID_DESTINATION && publisher.isForTemporary(message)) {
+                publisher.logRejection(sender.name(), e);
+                transaction.addDropped();
+            } else {
+                transaction.addRejected(e.code(), e.getMessage());
+            }
         }
         credit.replenish(message.length());
     }

@@ -101,10 +101,10 @@ public final class LargeTransaction {
         return length;
     }
 
-    /** A target that has been deleted since the send, or null. */
+    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
     SendDestination deletedTarget() {
         for (DestinationSends part : parts) {
-            if (part.target() != null && part.target().isDeleted()) {
+            if (part.target() != null && part.target().failsTransactions()) {
                 return part.target();
             }
         }

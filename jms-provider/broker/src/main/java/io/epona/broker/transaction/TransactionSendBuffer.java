@@ -114,6 +114,11 @@ public final class TransactionSendBuffer {
         return memory.message(slot, content);
     }
 
+    /** Counts a send that the transaction commits without. */
+    public void addDropped() {
+        sendCount++;
+    }
+
     /** Counts a send that could not be routed, and marks the transaction rollback-only. */
     public void addRejected(ErrorCode code, String text) {
         sendCount++;
@@ -171,10 +176,10 @@ public final class TransactionSendBuffer {
         return failureText;
     }
 
-    /** A target that has been deleted since the send, or null. */
+    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
     public SendDestination deletedTarget() {
         for (int i = 0; i < targets.size(); i++) {
-            if (targets.get(i).isDeleted()) {
+            if (targets.get(i).failsTransactions()) {
                 return targets.get(i);
             }
         }

@@ -138,10 +138,10 @@ public final class XaBranchWork {
         return memoryLength;
     }
 
-    /** A target that has been deleted since the send, or null. */
+    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
     SendDestination deletedTarget() {
         for (XaBranchSend send : sends) {
-            if (send.target() != null && send.target().isDeleted()) {
+            if (send.target() != null && send.target().failsTransactions()) {
                 return send.target();
             }
         }

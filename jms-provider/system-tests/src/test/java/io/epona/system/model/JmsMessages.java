@@ -1,5 +1,6 @@
 package io.epona.system.model;
 
+import io.epona.jms.destination.EponaDestination;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelTestObservedDelivery;
@@ -57,13 +58,18 @@ final class JmsMessages {
         try (MessageProducer producer = session.createProducer(null)) {
             producer.setDeliveryDelay(untilMs(message.deliveryTimeMs(), nowMs));
             producer.send(
-                    destination(session, message.destination()),
+                    replyAddress(destination(session, message.destination())),
                     sent,
                     message.isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT,
                     message.priority(),
                     untilMs(message.expirationMs(), nowMs));
         }
         messageIds.put(message.id(), sent.getJMSMessageID());
+    }
+
+    /** As in a {@code JMSReplyTo}, a temporary destination is only a name: it does not know that it was deleted. */
+    private static Destination replyAddress(Destination destination) {
+        return EponaDestination.parse(destination.toString());
     }
 
     private static long untilMs(long timeMs, long nowMs) {
