@@ -1,5 +1,6 @@
 package io.epona.jms;
 
+import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.ClientSession;
@@ -7,6 +8,7 @@ import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ExceptionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
+import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.CloseDeadline;
@@ -39,6 +41,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     private final ResumableConnection link;
     private final TemporaryDestinationFactory temporaries;
     private final DeserializationFilter objectFilter;
+    private final ForeignSyntaxCheck foreignSyntax;
     private final ReentrantLock lock = new ReentrantLock();
     private String clientId;
     private boolean isUsed;
@@ -62,6 +65,7 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         this.objectFilter = DeserializationFilter.standard()
                 .allowing(uri.text(UriText.OBJECT_CLASSES))
                 .allowing(System.getProperty(OBJECT_CLASSES_PROPERTY));
+        this.foreignSyntax = runtime.foreignSyntaxCheck(uri);
         this.link = ResumableConnection.connect(target, runtime.client(), failures::add);
         this.temporaries = new TemporaryDestinationFactory(link.temporaryNames());
         runtime.threads().enter();
@@ -99,6 +103,11 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     @Override
     public DeserializationFilter objectFilter() {
         return objectFilter;
+    }
+
+    @Override
+    public ForeignSyntaxCheck foreignSyntax() {
+        return foreignSyntax;
     }
 
     private void checkOpen() throws JMSException {
@@ -161,9 +170,10 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         }
     }
 
+    /** Does not count as a use: pools read the JMS version of a new connection before it gets its client id. */
     @Override
     public ConnectionMetaData getMetaData() throws JMSException {
-        use();
+        checkOpen();
         return new EponaMetaData();
     }
 
@@ -331,9 +341,9 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
             int maxMessages)
             throws JMSException {
         checkOpen();
-        ConsumerDestinationSpec source =
-                DestinationValidator.subscription(DestinationValidator.require(topic), name, selector, terms);
-        return consumer(source, pool, maxMessages);
+        EponaDestination own = DestinationValidator.require(topic);
+        foreignSyntax.check(own);
+        return consumer(DestinationValidator.subscription(own, name, selector, terms), pool, maxMessages);
     }
 
     /**
@@ -343,10 +353,9 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     public ConnectionConsumer createConnectionConsumer(
             Destination destination, String selector, ServerSessionPool pool, int maxMessages) throws JMSException {
         checkOpen();
-        return consumer(
-                DestinationValidator.source(DestinationValidator.require(destination), selector, false),
-                pool,
-                maxMessages);
+        EponaDestination own = DestinationValidator.require(destination);
+        foreignSyntax.check(own);
+        return consumer(DestinationValidator.source(own, selector, false), pool, maxMessages);
     }
 
     @Override

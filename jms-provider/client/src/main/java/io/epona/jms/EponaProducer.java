@@ -231,7 +231,9 @@ final class EponaProducer implements QueueSender, TopicPublisher {
         if (destination != null) {
             throw new UnsupportedOperationException("producer already has a destination: " + destination);
         }
-        return DestinationValidator.require(to);
+        EponaDestination own = DestinationValidator.require(to);
+        session.foreignSyntax().check(own);
+        return own;
     }
 
     private static CompletionListener required(CompletionListener listener) {

@@ -3,12 +3,15 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.listener.ListenerThreadPool;
+import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.ClientPlatform;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The resources that connections share: the event loop thread, the listener threads and the registry of XA branches.
@@ -33,6 +36,7 @@ public final class EponaRuntime implements AutoCloseable {
     private final SharedClientResources client;
     private final ListenerThreadPool threads;
     private final Set<EponaConnection> connections = new LinkedHashSet<>();
+    private final Set<String> foreignSyntaxWarnings = ConcurrentHashMap.newKeySet();
     private boolean isClosed;
 
     /** Creates a separate runtime. */
@@ -51,6 +55,10 @@ public final class EponaRuntime implements AutoCloseable {
 
     ListenerThreadPool threads() {
         return threads;
+    }
+
+    ForeignSyntaxCheck foreignSyntaxCheck(EponaUri uri) {
+        return new ForeignSyntaxCheck(uri, foreignSyntaxWarnings);
     }
 
     synchronized void add(EponaConnection connection) throws JMSException {

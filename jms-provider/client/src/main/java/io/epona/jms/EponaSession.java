@@ -1,5 +1,6 @@
 package io.epona.jms;
 
+import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.message.EponaObjectMessage;
@@ -197,6 +198,7 @@ final class EponaSession implements QueueSession, TopicSession {
         domain.rejectIf(MessagingDomain.TOPICS, "createBrowser");
         EponaQueue own = DestinationValidator.requireQueue(queue);
         core.checkOpen();
+        core.foreignSyntax().check(own);
         String sent = SelectorValidator.require(selector);
         core.protocolSession().browsing().check(own.name(), sent);
         return new EponaBrowser(core, own, sent);
@@ -219,7 +221,12 @@ final class EponaSession implements QueueSession, TopicSession {
 
     private EponaProducer producer(Destination destination) throws JMSException {
         core.checkOpen();
-        return new EponaProducer(core, destination == null ? null : DestinationValidator.require(destination));
+        if (destination == null) {
+            return new EponaProducer(core, null);
+        }
+        EponaDestination own = DestinationValidator.require(destination);
+        core.foreignSyntax().check(own);
+        return new EponaProducer(core, own);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.ForeignMessageCopier;
 import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.CompletionListener;
@@ -30,12 +31,15 @@ final class JmsMessageSender {
     private final ReentrantLock lock = new ReentrantLock();
     private final ClientSessionSender sender;
     private final CompletionListenerDispatcher completions;
+    private final ForeignSyntaxCheck foreignSyntax;
     private final String idPrefix;
     private JmsMessageEncoder encoder = new JmsMessageEncoder();
     private NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
     private long messageCount;
 
-    JmsMessageSender(ClientSession session, CompletionListenerDispatcher completions) {
+    JmsMessageSender(
+            ClientSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
+        this.foreignSyntax = foreignSyntax;
         this.sender = session.sender();
         this.completions = completions;
         this.idPrefix = "ID:" + Long.toHexString(session.producerId()) + "-";
@@ -65,13 +69,16 @@ final class JmsMessageSender {
         lock.lock();
         try {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
+            foreignSyntax.check(own);
             setHeaders(own, destination, options);
             EncodedMessageSlice encoded = encode(own);
             EncodedMessageSlice sent = sender.isCompressing() ? encoded.compressed() : encoded;
-            sequence = sender.send(sent, options.isPersistent(), listener == null, destination);
             if (own != message) {
+                // Before the send: the other provider's setters may throw, and a caller that retries must make no
+                // copies.
                 ForeignMessageCopier.copySendHeaders(own, message);
             }
+            sequence = sender.send(sent, options.isPersistent(), listener == null, destination);
             if (listener != null) {
                 completions.add(new AsyncSend(sequence, message, encoded.length(), listener, sender, producer));
             }

@@ -10,6 +10,7 @@ import io.epona.jms.listener.MessageListenerDispatcher;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.message.MessageAcknowledgeCallback;
+import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
@@ -57,7 +58,7 @@ final class JmsSessionState {
         this.connection = connection;
         this.protocolSession = protocolSession;
         this.monitor = protocolSession.monitor();
-        this.decoder = new JmsMessageDecoder(connection.objectFilter());
+        this.decoder = newDecoder();
         this.mode = mode;
         ListenerThreadPool threads = connection.listenerThreads();
         this.dispatcher = new MessageListenerDispatcher(monitor, threads);
@@ -67,7 +68,7 @@ final class JmsSessionState {
             dispatcher.scheduleIfReady();
             completions.scheduleIfReady();
         });
-        this.sender = new JmsMessageSender(protocolSession, completions);
+        this.sender = new JmsMessageSender(protocolSession, completions, connection.foreignSyntax());
         this.loaded = new ServerSessionRunner(this);
         this.closer = new SessionCloser(this, connection);
     }
@@ -117,6 +118,10 @@ final class JmsSessionState {
         return connection.temporaries();
     }
 
+    ForeignSyntaxCheck foreignSyntax() {
+        return connection.foreignSyntax();
+    }
+
     ServerSessionRunner loaded() {
         return loaded;
     }
@@ -164,7 +169,7 @@ final class JmsSessionState {
 
     private EponaMessage decode(ClientConsumer consumer, InboundDelivery delivery, byte[] encoded) throws JMSException {
         if (++decodedCount == FRESH_COUNT) {
-            decoder = new JmsMessageDecoder(connection.objectFilter());
+            decoder = newDecoder();
             decodedCount = 0;
         }
         EponaMessage message = decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
@@ -174,6 +179,11 @@ final class JmsSessionState {
         message.acknowledgeWith(
                 mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE ? () -> acknowledge(consumer, delivery) : acknowledger);
         return message;
+    }
+
+    private JmsMessageDecoder newDecoder() {
+        return new JmsMessageDecoder(
+                connection.objectFilter(), connection.temporaries().forReceived());
     }
 
     /** Decodes a browsed message, which needs no acknowledgement. */
@@ -261,6 +271,7 @@ final class JmsSessionState {
 
     private EponaConsumer open(EponaDestination destination, ConsumerDestinationSpec source) throws JMSException {
         checkOpen();
+        foreignSyntax().check(destination);
         EponaConsumer consumer = new EponaConsumer(
                 this,
                 destination,

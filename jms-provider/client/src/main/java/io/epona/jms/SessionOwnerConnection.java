@@ -3,6 +3,7 @@ package io.epona.jms;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
+import io.epona.jms.migration.ForeignSyntaxCheck;
 import jakarta.jms.JMSException;
 import java.util.List;
 
@@ -16,6 +17,8 @@ interface SessionOwnerConnection {
 
     /** The allow-list for deserializing received object messages. */
     DeserializationFilter objectFilter();
+
+    ForeignSyntaxCheck foreignSyntax();
 
     /** @throws jakarta.jms.IllegalStateException if there is no client id */
     void requireClientId(String what) throws JMSException;

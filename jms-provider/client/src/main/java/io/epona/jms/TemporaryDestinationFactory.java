@@ -4,7 +4,9 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaTemporaryQueue;
 import io.epona.jms.destination.EponaTemporaryTopic;
 import io.epona.jms.destination.TemporaryOwner;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.TemporaryDestinationRegistry;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 
@@ -32,6 +34,29 @@ final class TemporaryDestinationFactory implements TemporaryOwner {
     @Override
     public boolean isAlive(EponaDestination temporary) {
         return names.contains(kind(temporary), temporary.name());
+    }
+
+    /**
+     * The owner of the temporary destinations in received headers. It deletes this connection's own. It never reports
+     * one as deleted: the broker decides about a late reply, also if requester and service share a connection.
+     */
+    TemporaryOwner forReceived() {
+        return new TemporaryOwner() {
+            @Override
+            public void delete(EponaDestination temporary) throws JMSException {
+                if (!names.isOwn(temporary.name())) {
+                    throw JmsExceptionFactory.of(
+                            ErrorCode.INVALID_DESTINATION,
+                            "temporary destination belongs to another connection: name=" + temporary.name());
+                }
+                TemporaryDestinationFactory.this.delete(temporary);
+            }
+
+            @Override
+            public boolean isAlive(EponaDestination temporary) {
+                return true;
+            }
+        };
     }
 
     private static DestinationKind kind(EponaDestination destination) {

@@ -35,6 +35,8 @@ public record EponaUri(
     private static final String TLS_SCHEME = "epona+tls://";
     private static final String VM_SCHEME = "vm://";
     private static final String LZ4 = "lz4";
+    private static final Map<UriText, List<String>> CHOICES = Map.of(
+            UriText.COMPRESSION, List.of("none", LZ4), UriText.FOREIGN_SYNTAX, List.of("warn", "reject", "allow"));
     private static final Set<String> CREDENTIALS = Set.of("user", "username", "password");
     /** Also that of {@code failover:(tcp://…)}. */
     private static final Pattern SCHEME = Pattern.compile("[\\w+.-]+:(//|(?=\\())");
@@ -217,9 +219,10 @@ public record EponaUri(
     }
 
     private static String checkText(UriText option, String value) {
-        if (option == UriText.COMPRESSION && !value.equals(LZ4) && !value.equals("none")) {
-            throw new IllegalArgumentException(
-                    "option value not allowed: option=" + option.key() + " value=" + value + " allowed=none,lz4");
+        List<String> choices = CHOICES.get(option);
+        if (choices != null && !choices.contains(value)) {
+            throw new IllegalArgumentException("option value not allowed: option=" + option.key() + " value=" + value
+                    + " allowed=" + String.join(",", choices));
         }
         // The connection name travels in a handshake frame, whose size is limited.
         int length = value.getBytes(StandardCharsets.UTF_8).length;

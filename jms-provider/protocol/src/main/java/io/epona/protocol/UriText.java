@@ -11,6 +11,10 @@ public enum UriText {
     COMPRESSION("compression", "`lz4` [compresses](#compression) the bodies of sent messages, `none` does not"),
     /** The connection name that administrators see. */
     CONNECTION_NAME("connectionName", "name shown by `epona connections list`"),
+    /** What to do about other brokers' destination syntax and special properties. */
+    FOREIGN_SYNTAX(
+            "foreignSyntax",
+            "`warn` (if unset), `reject` or `allow` [other brokers' destination syntax and special properties](foreign-syntax.md)"),
     /** The classes allowed in received object messages. */
     OBJECT_CLASSES("objectClasses", "additional classes that an `ObjectMessage` may deserialize"),
     /** Certificate. */

@@ -65,6 +65,17 @@ class ClientIdTest extends ConformanceTest {
     }
 
     @Test
+    void shouldBeSetAfterTheMetaDataWasRead() throws Exception {
+        Connection connection = stoppedConnection();
+        String id = uniqueName("client");
+        connection.getMetaData().getJMSMajorVersion();
+
+        connection.setClientID(id);
+
+        assertEquals(id, connection.getClientID());
+    }
+
+    @Test
     void shouldBelongToOneConnectionAtATime() throws Exception {
         String id = uniqueName("client");
         Connection first = stoppedConnection();

@@ -85,6 +85,11 @@ public final class TemporaryDestinationRegistry {
         names.remove(name);
     }
 
+    /** Whether the name is one of this connection's, deleted or not. */
+    public boolean isOwn(String text) {
+        return text.startsWith(prefix);
+    }
+
     /** Whether the destination was created and has not been deleted. */
     public boolean contains(DestinationKind kind, String text) {
         return names.contains(new Name(kind, text));

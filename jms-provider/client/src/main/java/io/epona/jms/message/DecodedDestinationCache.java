@@ -5,6 +5,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTemporaryQueue;
 import io.epona.jms.destination.EponaTemporaryTopic;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.jms.destination.TemporaryOwner;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
@@ -15,9 +16,15 @@ import java.util.Arrays;
  * share it. Not thread-safe.
  */
 final class DecodedDestinationCache {
+    private final TemporaryOwner owner;
     private DestinationKind lastKind = DestinationKind.NONE;
     private byte[] lastName = ByteArraySlice.EMPTY.array();
     private EponaDestination last;
+
+    /** @param owner deletes temporary destinations; null if they cannot be deleted */
+    DecodedDestinationCache(TemporaryOwner owner) {
+        this.owner = owner;
+    }
 
     /**
      * The destination, null if the kind is none.
@@ -38,19 +45,19 @@ final class DecodedDestinationCache {
         return Arrays.equals(name.array(), name.offset(), end, lastName, 0, lastName.length);
     }
 
-    private static EponaDestination queue(String name) {
-        return isTemporary(name) ? new EponaTemporaryQueue(name, null) : new EponaQueue(name);
+    private EponaDestination queue(String name) {
+        return isTemporary(name) ? new EponaTemporaryQueue(name, owner) : new EponaQueue(name);
     }
 
-    private static EponaDestination topic(String name) {
-        return isTemporary(name) ? new EponaTemporaryTopic(name, null) : EponaTopic.named(name);
+    private EponaDestination topic(String name) {
+        return isTemporary(name) ? new EponaTemporaryTopic(name, owner) : EponaTopic.named(name);
     }
 
     private static boolean isTemporary(String name) {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 
-    private static EponaDestination create(DestinationKind kind, ByteArraySlice name) throws JMSException {
+    private EponaDestination create(DestinationKind kind, ByteArraySlice name) throws JMSException {
         return switch (kind) {
             case NONE -> null;
             case QUEUE -> queue(name.text());

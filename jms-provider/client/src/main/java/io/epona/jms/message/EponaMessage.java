@@ -21,6 +21,9 @@ import java.util.Enumeration;
  */
 public sealed class EponaMessage implements Message
         permits EponaBytesMessage, EponaMapMessage, EponaObjectMessage, EponaStreamMessage, EponaTextMessage {
+    private static final String TYPE = "JMSType";
+    private static final String CORRELATION_ID = "JMSCorrelationID";
+
     private final MessageProperties properties = new MessageProperties();
     private String messageId;
     private long timestampMs;
@@ -55,6 +58,11 @@ public sealed class EponaMessage implements Message
     /** Called by the delivering session if this is the first message of its group for the consumer. */
     public final void markFirstInGroup() {
         properties.markFirstInGroup();
+    }
+
+    /** Whether the application has set a property with one of ActiveMQ's prefixes. Does not decode received ones. */
+    public final boolean hasActiveMqProperty() {
+        return properties.hasActiveMqProperty();
     }
 
     @Override
@@ -230,92 +238,120 @@ public sealed class EponaMessage implements Message
 
     @Override
     public final boolean getBooleanProperty(String name) throws JMSException {
-        return JmsTypeConversion.toBoolean(properties.get(name));
+        return JmsTypeConversion.toBoolean(property(name));
     }
 
     @Override
     public final byte getByteProperty(String name) throws JMSException {
-        return JmsTypeConversion.toByte(properties.get(name));
+        return JmsTypeConversion.toByte(property(name));
     }
 
     @Override
     public final short getShortProperty(String name) throws JMSException {
-        return JmsTypeConversion.toShort(properties.get(name));
+        return JmsTypeConversion.toShort(property(name));
     }
 
     @Override
     public final int getIntProperty(String name) throws JMSException {
-        return JmsTypeConversion.toInt(properties.get(name));
+        return JmsTypeConversion.toInt(numericProperty(name));
     }
 
     @Override
     public final long getLongProperty(String name) throws JMSException {
-        return JmsTypeConversion.toLong(properties.get(name));
+        return JmsTypeConversion.toLong(numericProperty(name));
     }
 
     @Override
     public final float getFloatProperty(String name) throws JMSException {
-        return JmsTypeConversion.toFloat(properties.get(name));
+        return JmsTypeConversion.toFloat(property(name));
     }
 
     @Override
     public final double getDoubleProperty(String name) throws JMSException {
-        return JmsTypeConversion.toDouble(properties.get(name));
+        return JmsTypeConversion.toDouble(property(name));
     }
 
     @Override
     public final String getStringProperty(String name) throws JMSException {
-        return JmsTypeConversion.toText(properties.get(name));
+        return JmsTypeConversion.toText(property(name));
     }
 
     @Override
     public final Object getObjectProperty(String name) throws JMSException {
-        return properties.get(name);
+        return property(name);
     }
 
     @Override
     public final void setBooleanProperty(String name, boolean value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setByteProperty(String name, byte value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setShortProperty(String name, short value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setIntProperty(String name, int value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setLongProperty(String name, long value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setFloatProperty(String name, float value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setDoubleProperty(String name, double value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setStringProperty(String name, String value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
     }
 
     @Override
     public final void setObjectProperty(String name, Object value) throws JMSException {
-        properties.set(name, value);
+        setProperty(name, value);
+    }
+
+    /** As in ActiveMQ Classic and Artemis, two headers are also accessible as properties, but not listed. */
+    private void setProperty(String name, Object value) throws JMSException {
+        properties.requireSettable(name, value);
+        if (TYPE.equals(name)) {
+            type = JmsTypeConversion.toText(value);
+        } else if (CORRELATION_ID.equals(name)) {
+            correlationId = JmsTypeConversion.toText(value);
+        } else {
+            properties.set(name, value);
+        }
+    }
+
+    private Object property(String name) throws JMSException {
+        if (TYPE.equals(name)) {
+            return type;
+        }
+        return CORRELATION_ID.equals(name) ? getJMSCorrelationID() : properties.get(name);
+    }
+
+    /** Applications read the two JMSX counters without checking that they exist, which ActiveMQ and Artemis allow. */
+    private Object numericProperty(String name) throws JMSException {
+        Object value = property(name);
+        if (value == null && PropertyNameValidator.DELIVERY_COUNT.equals(name)) {
+            return deliveryCount;
+        }
+        return value == null && PropertyNameValidator.GROUP_SEQUENCE.equals(name) ? Integer.valueOf(0) : value;
     }
 
     final MessageProperties properties() {

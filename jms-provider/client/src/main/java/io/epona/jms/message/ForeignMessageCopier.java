@@ -1,6 +1,7 @@
 package io.epona.jms.message;
 
 import io.epona.jms.destination.EponaDestination;
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -13,6 +14,7 @@ import java.util.Enumeration;
 
 /** Copies messages of other providers, or of the application itself, so that they can be sent. */
 public final class ForeignMessageCopier {
+    private static final AsyncLogger LOG = AsyncLogger.of(ForeignMessageCopier.class);
     private static final int PIECE_LENGTH = 8192;
 
     private ForeignMessageCopier() {}
@@ -20,8 +22,8 @@ public final class ForeignMessageCopier {
     /**
      * Returns an Epona message with the same body, properties, correlation id, type and reply-to.
      *
-     * <p>Another provider's reply-to is omitted, as the specification allows, and so are properties with reserved
-     * names, which that provider has set. A bytes or stream message is reset before and after.
+     * <p>Another provider's reply-to is omitted, as the specification allows. A bytes or stream message is reset
+     * before and after.
      *
      * @throws JMSException if the foreign message throws it, or holds a value that the specification does not allow
      */
@@ -44,7 +46,11 @@ public final class ForeignMessageCopier {
         foreign.setJMSPriority(sent.getJMSPriority());
         foreign.setJMSMessageID(sent.getJMSMessageID());
         foreign.setJMSTimestamp(sent.getJMSTimestamp());
-        foreign.setJMSDeliveryTime(sent.getJMSDeliveryTime());
+        try {
+            foreign.setJMSDeliveryTime(sent.getJMSDeliveryTime());
+        } catch (AbstractMethodError | UnsupportedOperationException e) {
+            LOG.debug("message of a JMS 1.1 provider has no delivery time: class={}", foreign.getClass());
+        }
     }
 
     private static EponaMessage copyBody(Message foreign) throws JMSException {
@@ -103,9 +109,7 @@ public final class ForeignMessageCopier {
     private static void copyProperties(Message foreign, EponaMessage copy) throws JMSException {
         for (Enumeration<?> names = foreign.getPropertyNames(); names.hasMoreElements(); ) {
             String name = (String) names.nextElement();
-            if (!PropertyNameValidator.isReserved(name)) {
-                copy.setObjectProperty(name, foreign.getObjectProperty(name));
-            }
+            copy.setObjectProperty(name, foreign.getObjectProperty(name));
         }
     }
 }

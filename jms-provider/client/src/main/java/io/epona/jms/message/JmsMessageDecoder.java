@@ -1,5 +1,6 @@
 package io.epona.jms.message;
 
+import io.epona.jms.destination.TemporaryOwner;
 import io.epona.protocol.compression.CompressedBody;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.MessageFlagsDecoder;
@@ -18,8 +19,8 @@ public final class JmsMessageDecoder {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final io.epona.protocol.wire.MessageDecoder codec = new io.epona.protocol.wire.MessageDecoder();
     private final MessageFieldReader fields = new MessageFieldReader();
-    private final DecodedDestinationCache destinations = new DecodedDestinationCache();
-    private final DecodedDestinationCache replyTos = new DecodedDestinationCache();
+    private final DecodedDestinationCache destinations;
+    private final DecodedDestinationCache replyTos;
     private final DeserializationFilter objectFilter;
 
     /** A decoder whose object messages may consist of the {@linkplain DeserializationFilter#standard() standard} classes. */
@@ -29,7 +30,14 @@ public final class JmsMessageDecoder {
 
     /** A decoder whose object messages may consist of the classes that the filter allows. */
     public JmsMessageDecoder(DeserializationFilter objectFilter) {
+        this(objectFilter, null);
+    }
+
+    /** @param temporaries deletes the temporary destinations in the messages' headers; null if they cannot be deleted */
+    public JmsMessageDecoder(DeserializationFilter objectFilter, TemporaryOwner temporaries) {
         this.objectFilter = objectFilter;
+        this.destinations = new DecodedDestinationCache(temporaries);
+        this.replyTos = new DecodedDestinationCache(temporaries);
     }
 
     /**

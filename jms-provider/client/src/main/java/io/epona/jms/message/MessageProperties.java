@@ -23,6 +23,7 @@ final class MessageProperties {
     /** Exposed as a property of a received message. */
     private boolean isFirstInGroup;
 
+    private boolean hasActiveMqProperty;
     private boolean isReadOnly;
 
     void receive(ByteArraySlice encodedProperties, int count) {
@@ -36,6 +37,7 @@ final class MessageProperties {
         values = null;
         deliveryCount = 0;
         isFirstInGroup = false;
+        hasActiveMqProperty = false;
         isReadOnly = false;
     }
 
@@ -70,6 +72,10 @@ final class MessageProperties {
         isFirstInGroup = true;
     }
 
+    boolean hasActiveMqProperty() {
+        return hasActiveMqProperty;
+    }
+
     /** Whether the message belongs to a group. */
     boolean hasGroup() throws JMSException {
         return (encoded != null || values != null) && get(PropertyNameValidator.GROUP_ID) != null;
@@ -86,7 +92,8 @@ final class MessageProperties {
                         + " value=" + label + " allowed=" + Durability.labels()));
     }
 
-    void set(String name, Object value) throws JMSException {
+    /** Throws unless the property may be set to this value now. */
+    void requireSettable(String name, Object value) throws JMSException {
         PropertyNameValidator.requireSettable(name);
         if (isReadOnly) {
             throw MessageExceptionFactory.notWriteable("properties");
@@ -96,14 +103,19 @@ final class MessageProperties {
             throw MessageExceptionFactory.invalid("class of the property is not supported: name=" + name + " class="
                     + value.getClass().getName());
         }
-        if (PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
-            // Code that copies a message copies this property too. It belongs to one delivery, so it is not stored.
+    }
+
+    /** The caller has checked {@link #requireSettable}. */
+    void set(String name, Object value) throws JMSException {
+        if (PropertyNameValidator.DELIVERY_COUNT.equals(name) || PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
+            // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
             return;
         }
         if (values == null) {
             values = new LinkedHashMap<>();
         }
         values.put(name, PropertyNameValidator.typed(name, value));
+        hasActiveMqProperty |= name.startsWith("AMQ_") || name.startsWith("_AMQ_");
     }
 
     void encodeTo(MessageFieldWriter out) throws JMSException {

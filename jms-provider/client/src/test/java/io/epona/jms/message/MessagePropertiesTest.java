@@ -118,37 +118,10 @@ class MessagePropertiesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "1a",
-                "a b",
-                "a-b",
-                "a.b",
-                " a",
-                "#",
-                "NULL",
-                "TRUE",
-                "FALSE",
-                "NOT",
-                "AND",
-                "OR",
-                "BETWEEN",
-                "LIKE",
-                "IN",
-                "IS",
-                "ESCAPE",
-                "null",
-                "Between",
-                "JMSXDeliveryCount",
-                "JMSXUserID",
-                "JMSXAppID",
-                "JMSXProducerTXID",
-                "JMSXConsumerTXID",
-                "JMSXRcvTimestamp",
-                "JMSXState",
-                "JMSXUnknown",
-                "JMSPriority",
-                "JMS"
+                "1a", "a b", "a-b", "a.b", " a", "#", "NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE",
+                "IN", "IS", "ESCAPE", "null", "Between"
             })
-    void shouldRejectNamesThatSelectorsCannotReferToOrThatAreReserved(String name) {
+    void shouldRejectNamesThatSelectorsCannotReferTo(String name) {
         EponaMessage message = JmsMessageFactory.empty();
 
         JMSException refused = assertThrows(MessageFormatException.class, () -> message.setIntProperty(name, 1));
@@ -157,13 +130,57 @@ class MessagePropertiesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a", "_", "$", "a1", "NULLS", "ORDER", "JMSXGroupSeq", "JMS_other_Flag", "jmsType"})
+    @ValueSource(
+            strings = {
+                "a",
+                "_",
+                "$",
+                "a1",
+                "NULLS",
+                "ORDER",
+                "JMSXGroupSeq",
+                "JMSXUserID",
+                "JMSXState",
+                "JMSXUnknown",
+                "JMSPriority",
+                "JMS",
+                "JMS_other_Flag",
+                "jmsType"
+            })
     void shouldAcceptOtherNames(String name) throws JMSException {
         EponaMessage message = JmsMessageFactory.empty();
 
         message.setIntProperty(name, 1);
 
         assertEquals(1, MessageRoundTrip.received(message).getIntProperty(name));
+    }
+
+    @Test
+    void shouldReadAbsentJmsxCountersAsNumbers() throws JMSException {
+        EponaMessage received = MessageRoundTrip.decoded(MessageRoundTrip.encoded(JmsMessageFactory.empty()), 3);
+
+        received.clearProperties();
+
+        assertEquals(3, received.getIntProperty("JMSXDeliveryCount"));
+        assertEquals(0, received.getIntProperty("JMSXGroupSeq"));
+        assertEquals(0, JmsMessageFactory.empty().getLongProperty("JMSXDeliveryCount"));
+        assertNull(received.getObjectProperty("JMSXGroupSeq"));
+    }
+
+    @Test
+    void shouldTreatTypeAndCorrelationIdAsHeaders() throws JMSException {
+        EponaMessage message = JmsMessageFactory.empty();
+        message.setStringProperty("JMSType", "order");
+        message.setIntProperty("JMSCorrelationID", 7);
+
+        EponaMessage received = MessageRoundTrip.received(message);
+
+        assertEquals("order", received.getJMSType());
+        assertEquals("order", received.getStringProperty("JMSType"));
+        assertEquals("7", received.getJMSCorrelationID());
+        assertEquals("7", received.getObjectProperty("JMSCorrelationID"));
+        assertEquals(List.of("JMSXDeliveryCount"), Collections.list(received.getPropertyNames()));
+        assertThrows(MessageNotWriteableException.class, () -> received.setStringProperty("JMSType", "x"));
     }
 
     @Test

@@ -138,6 +138,43 @@ class ForeignObjectsTest extends JmsTest {
         assertEquals(consumer.receive(TIMEOUT_MS).getJMSMessageID(), foreign.getJMSMessageID());
     }
 
+    /** A foreign message whose methods with this suffix throw. */
+    private TextMessage failing(String suffix, Throwable failure) throws JMSException {
+        TextMessage own = session.createTextMessage("x");
+        return (TextMessage) java.lang.reflect.Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {TextMessage.class}, (proxy, method, args) -> {
+                    if (method.getName().endsWith(suffix)) {
+                        throw failure;
+                    }
+                    return method.invoke(own, args);
+                });
+    }
+
+    @Test
+    void shouldSendTheMessageOfAJms11Provider() throws Exception {
+        TextMessage foreign = failing("JMSDeliveryTime", new AbstractMethodError());
+
+        producer.send(foreign);
+
+        assertEquals(foreign.getJMSMessageID(), consumer.receive(TIMEOUT_MS).getJMSMessageID());
+    }
+
+    @Test
+    void shouldStoreNothingIfTheForeignMessageThrows() throws Exception {
+        Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
+        for (MessageProducer each : List.of(producer, transacted.createProducer(queue))) {
+            for (String method : List.of("getText", "getPropertyNames", "setJMSDestination", "setJMSDeliveryTime")) {
+                JMSException failure = new JMSException(method);
+                TextMessage foreign = failing(method, failure);
+                assertSame(failure, assertThrows(JMSException.class, () -> each.send(foreign)));
+            }
+        }
+        transacted.commit();
+
+        producer.send(session.createTextMessage("first"));
+        assertEquals("first", consumer.receive(TIMEOUT_MS).getBody(String.class));
+    }
+
     @Test
     void shouldLeaveOutAForeignReplyTo() throws Exception {
         Queue foreignQueue = ForeignObjectFactory.of(Queue.class, queue);

@@ -145,42 +145,50 @@ class HeadersAndPropertiesTest extends JmsTest {
     }
 
     @Test
-    void shouldRejectGroupPropertiesOfOtherTypes() throws Exception {
+    void shouldConvertGroupPropertiesToTheirTypes() throws Exception {
         Message message = session.createMessage();
 
-        assertThrows(MessageFormatException.class, () -> message.setIntProperty("JMSXGroupID", 1));
-        assertThrows(MessageFormatException.class, () -> message.setStringProperty("JMSXGroupSeq", "1"));
+        message.setIntProperty("JMSXGroupID", 1);
+        message.setStringProperty("JMSXGroupSeq", "2");
+
+        assertEquals("1", message.getObjectProperty("JMSXGroupID"));
+        assertEquals(2, message.getObjectProperty("JMSXGroupSeq"));
+        assertThrows(MessageFormatException.class, () -> message.setStringProperty("JMSXGroupSeq", "x"));
         assertThrows(MessageFormatException.class, () -> message.setLongProperty("JMSXGroupSeq", 1));
         assertThrows(MessageFormatException.class, () -> message.setObjectProperty("JMSXGroupSeq", null));
         message.setObjectProperty("JMSXGroupID", null);
         message.setShortProperty("JMSXGroupSeq", (short) 1);
     }
 
+    @Test
+    void shouldLetAnApplicationCopyAllPropertiesOfARedeliveredMessage() throws Exception {
+        Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
+        Queue source = session.createQueue("source");
+        MessageConsumer first = transacted.createConsumer(source, "JMSXAppID = 'shop'");
+        Message message = session.createMessage();
+        message.setStringProperty("JMSXAppID", "shop");
+        message.setStringProperty("JMSXGroupID", "group");
+        message.setIntProperty("JMSXGroupSeq", 3);
+        session.createProducer(source).send(message);
+        first.receive(TIMEOUT_MS);
+        transacted.rollback();
+        Message received = first.receive(TIMEOUT_MS);
+
+        Message copy = session.createMessage();
+        for (Object name : names(received.getPropertyNames())) {
+            copy.setStringProperty((String) name, received.getStringProperty((String) name));
+        }
+        producer.send(copy);
+
+        Message forwarded = consumer.receive(TIMEOUT_MS);
+        assertEquals(2, received.getObjectProperty("JMSXDeliveryCount"));
+        assertEquals(1, forwarded.getObjectProperty("JMSXDeliveryCount"));
+        assertEquals("shop", forwarded.getObjectProperty("JMSXAppID"));
+        assertEquals(3, forwarded.getObjectProperty("JMSXGroupSeq"));
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "JMSXDeliveryCount",
-                "JMSXUserID",
-                "JMSXAppID",
-                "JMSXProducerTXID",
-                "JMSXConsumerTXID",
-                "JMSXRcvTimestamp",
-                "JMSXState",
-                "JMSXMine",
-                "JMSMine",
-                "JMSPriority",
-                "null",
-                "True",
-                "NOT",
-                "beTween",
-                "1a",
-                "a-b",
-                "a b",
-                "a.b",
-                "a\"b",
-                "é+",
-                "#a"
-            })
+    @ValueSource(strings = {"null", "True", "NOT", "beTween", "1a", "a-b", "a b", "a.b", "a\"b", "é+", "#a"})
     void shouldRejectReservedOrInvalidNames(String name) throws Exception {
         Message message = session.createMessage();
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {

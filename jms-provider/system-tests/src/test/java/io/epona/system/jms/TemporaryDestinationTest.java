@@ -161,6 +161,24 @@ class TemporaryDestinationTest extends JmsTest {
         }
     }
 
+    @Test
+    void shouldBeDeletedThroughAHeaderThatItsOwnConnectionHasReceived() throws Exception {
+        try (Connection own = connect()) {
+            Session session = own.createSession();
+            TemporaryQueue queue = session.createTemporaryQueue();
+            MessageConsumer consumer = session.createConsumer(queue);
+            send(session, queue, "reply");
+            TemporaryQueue received =
+                    (TemporaryQueue) consumer.receive(TIMEOUT_MS).getJMSDestination();
+            consumer.close();
+
+            received.delete();
+            received.delete();
+
+            assertThrows(InvalidDestinationException.class, () -> session.createConsumer(queue));
+        }
+    }
+
     /** The broker may process a send before it learns that another connection has closed. */
     private static void awaitGone(Session session, MessageProducer producer) throws JMSException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);

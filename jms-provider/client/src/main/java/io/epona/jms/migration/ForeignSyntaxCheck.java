@@ -1,0 +1,89 @@
+package io.epona.jms.migration;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.message.EponaMessage;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriText;
+import jakarta.jms.JMSException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Applies a connection's {@link UriText#FOREIGN_SYNTAX} option. The names and properties in question are valid in Epona,
+ * where they mean nothing special, so the default is only a warning. Thread-safe.
+ */
+public final class ForeignSyntaxCheck {
+    private static final AsyncLogger LOG = AsyncLogger.of(ForeignSyntaxCheck.class);
+    /** Bounds the log and the memory if an application generates such names. */
+    private static final int WARNING_LIMIT = 100;
+
+    private static final String DELAY = "use setDeliveryDelay";
+    private static final String SCHEDULE = "create a schedule";
+    private static final Map<String, String> PROPERTY_REMEDIES = Map.of(
+            "AMQ_SCHEDULED_DELAY", DELAY,
+            "_AMQ_SCHED_DELIVERY", DELAY,
+            "AMQ_SCHEDULED_CRON", SCHEDULE,
+            "AMQ_SCHEDULED_PERIOD", SCHEDULE,
+            "AMQ_SCHEDULED_REPEAT", SCHEDULE,
+            "_AMQ_GROUP_ID", "set JMSXGroupID",
+            "_AMQ_LVQ_NAME", "set the queue's lastValueKey to a property of your own",
+            "_AMQ_DUPL_ID", "only the client's own resends are deduplicated, so make the consumer idempotent");
+
+    private final boolean isAllowed;
+    private final boolean isRejected;
+    private final Set<String> warned;
+
+    /**
+     * @param warned a concurrent set of what has been logged. Connections share it, since some frameworks open one for
+     *     each message
+     */
+    public ForeignSyntaxCheck(EponaUri uri, Set<String> warned) {
+        this.isAllowed = "allow".equals(uri.text(UriText.FOREIGN_SYNTAX));
+        this.isRejected = "reject".equals(uri.text(UriText.FOREIGN_SYNTAX));
+        this.warned = warned;
+    }
+
+    /** Checks a destination that the application sends to, consumes from or browses. */
+    public void check(EponaDestination destination) throws JMSException {
+        ForeignDestinationSyntax syntax = isAllowed ? null : ForeignDestinationSyntax.of(destination);
+        if (syntax != null && isReported(destination.toString())) {
+            report(
+                    ErrorCode.INVALID_DESTINATION,
+                    "name has another broker's syntax, which Epona takes literally: destination=" + destination
+                            + " syntax=\"" + syntax.meaning + "\"",
+                    syntax.remedy);
+        }
+    }
+
+    /** Checks the properties that the application has set on a message that it sends. */
+    public void check(EponaMessage message) throws JMSException {
+        if (isAllowed || !message.hasActiveMqProperty()) {
+            return;
+        }
+        for (String name : Collections.list(message.getPropertyNames())) {
+            String remedy = PROPERTY_REMEDIES.get(name);
+            if (remedy != null && isReported(name)) {
+                report(
+                        ErrorCode.INVALID_MESSAGE,
+                        "another broker's special property has no effect in Epona: property=" + name,
+                        remedy);
+            }
+        }
+    }
+
+    private boolean isReported(String subject) {
+        return isRejected || warned.size() < WARNING_LIMIT && warned.add(subject);
+    }
+
+    private void report(ErrorCode code, String problem, String remedy) throws JMSException {
+        String text = problem + " remedy=\"" + remedy + "\" option=" + UriText.FOREIGN_SYNTAX.key();
+        if (isRejected) {
+            throw JmsExceptionFactory.of(code, text);
+        }
+        LOG.warn("{}", text);
+    }
+}
