@@ -93,6 +93,25 @@ class OutageTest {
         }
     }
 
+    @Test
+    void shouldListenAgainAfterTheClientGaveUp() throws BrokerStartException {
+        startBroker();
+        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100")
+                .and(Echo.class)
+                .start()) {
+            assertEchoes(context);
+            stopBroker();
+            await("client gave up", () -> hasConnectError(context));
+            startBroker();
+
+            JmsTemplate outside = new JmsTemplate(new EponaConnectionFactory(broker.uri()));
+            outside.setReceiveTimeout(TIMEOUT.toMillis());
+            outside.convertAndSend("requests", "again");
+            assertEquals("again", outside.receiveAndConvert("responses"));
+            assertEchoes(context);
+        }
+    }
+
     private static boolean hasConnectError(ConfigurableApplicationContext context) {
         return String.valueOf(health(context, "details['error']")).startsWith("EPONA-1013");
     }
