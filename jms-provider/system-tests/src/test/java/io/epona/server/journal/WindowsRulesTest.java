@@ -153,6 +153,19 @@ class WindowsRulesTest {
     }
 
     @Test
+    void shouldEditTheUsersFileWhileABrokerReadsIt() throws Exception {
+        run(0, "users add first --file @users --certificate-only");
+
+        try (FileChannel reading = FileChannel.open(at("users"))) {
+            run(0, "users add second --file @users --certificate-only");
+
+            assertEquals(Files.size(at("users")), reading.size());
+        }
+
+        assertTrue(Files.readString(at("users")).contains("second"));
+    }
+
+    @Test
     void shouldReplaceTheDirectoriesOfANode() throws Exception {
         start("node").close();
         try (EponaBroker source = start("source")) {
