@@ -606,9 +606,12 @@
                 <surefire.timeout>180000</surefire.timeout>
             </properties>
         </profile>
-        <!-- Adds the sources and Javadoc jars that a Maven repository requires. See CONTRIBUTING.md. -->
+        <!-- Adds the sources and Javadoc jars and the signatures that a Maven repository requires. See CONTRIBUTING.md. -->
         <profile>
             <id>release</id>
+            <properties>
+                <gpg.skip>${maven.deploy.skip}</gpg.skip>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -693,6 +696,21 @@
                                 <goals>
                                     <goal>jar</goal>
                                 </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <!-- Signs after the package phase, so that building the artifacts needs no key. -->
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-gpg-plugin</artifactId>
+                        <version>3.2.8</version>
+                        <executions>
+                            <execution>
+                                <id>sign</id>
+                                <goals>
+                                    <goal>sign</goal>
+                                </goals>
+                                <phase>verify</phase>
                             </execution>
                         </executions>
                     </plugin>

@@ -12,6 +12,10 @@
     <name>Epona JUnit extension</name>
     <description>A JUnit Jupiter extension that starts a broker and injects its connection factory.</description>
 
+    <properties>
+        <epona.api.packages>io.epona.junit</epona.api.packages>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.epona</groupId>
@@ -31,4 +35,13 @@
             <artifactId>epona-test-support</artifactId>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>jakarta.tck</groupId>
+                <artifactId>sigtest-maven-plugin</artifactId>
+            </plugin>
+        </plugins>
+    </build>
 </project>

@@ -3,6 +3,7 @@
 
 CLSS public final io.epona.broker.BrokerBuilder
 meth public io.epona.broker.BrokerBuilder anonymous(boolean)
+meth public io.epona.broker.BrokerBuilder budgets(io.epona.broker.settings.Budgets)
 meth public io.epona.broker.BrokerBuilder dataDirectory(java.nio.file.Path)
 meth public io.epona.broker.BrokerBuilder destinations(io.epona.broker.settings.DestinationSettings)
 meth public io.epona.broker.BrokerBuilder durability(io.epona.protocol.Durability)
@@ -11,8 +12,10 @@ meth public io.epona.broker.BrokerBuilder inMemory()
 meth public io.epona.broker.BrokerBuilder journal(java.util.function.UnaryOperator<io.epona.journal.JournalConfig$Builder>)
 meth public io.epona.broker.BrokerBuilder limits(io.epona.broker.settings.Limits)
 meth public io.epona.broker.BrokerBuilder port(int)
+meth public io.epona.broker.BrokerBuilder reloadCheck(java.util.function.Supplier<java.lang.String>)
 meth public io.epona.broker.BrokerBuilder resumeGraceMs(int)
 meth public io.epona.broker.BrokerBuilder rights(java.nio.file.Path)
+meth public io.epona.broker.BrokerBuilder scrubRate(long)
 meth public io.epona.broker.BrokerBuilder tls(io.epona.protocol.tls.ServerTls)
 meth public io.epona.broker.BrokerBuilder tls(io.epona.protocol.tls.ServerTls,int)
 meth public io.epona.broker.BrokerBuilder transactionOutcomeRetention(java.time.Duration)
@@ -22,18 +25,21 @@ meth public io.epona.broker.BrokerBuilder vmName(java.lang.String)
 meth public io.epona.broker.BrokerBuilder withoutTcp()
 meth public io.epona.broker.EponaBroker start() throws io.epona.broker.BrokerStartException
 supr java.lang.Object
-hfds MAX_PORT,destinations,directory,durability,host,isAnonymousAllowed,isInMemory,journalSettings,limits,port,replica,resumeGraceMs,rights,tls,tlsPort,transactions,users,usesTcp,vmName
+hfds DEFAULT_SCRUB_RATE,MAX_PORT,budgets,destinations,directory,durability,host,isAnonymousAllowed,isInMemory,journalSettings,limits,port,reloadChecks,replica,resumeGraceMs,rights,scrubRate,tls,tlsPort,transactions,users,usesTcp,vmName
 
 CLSS public final io.epona.broker.BrokerNode
 intf java.lang.AutoCloseable
+meth public boolean isStalled(long)
 meth public io.epona.broker.replica.Place place()
 meth public java.util.Optional<io.epona.broker.EponaBroker> serving()
+meth public java.util.Optional<io.epona.broker.replica.ClusterView> view()
+meth public java.util.Optional<io.epona.broker.users.Users> users()
 meth public java.util.Optional<java.lang.Throwable> failure()
 meth public static io.epona.broker.BrokerNode start(io.epona.broker.BrokerBuilder,io.epona.broker.replica.Agreement,java.util.function.Consumer<io.epona.broker.EponaBroker>)
 meth public void awaitEnd() throws java.lang.InterruptedException
 meth public void close()
 supr java.lang.Object
-hfds LOGGER,end,failure,isClosed,onServing,replica,serving,settings,thread
+hfds LOGGER,end,failure,isClosed,onServing,replica,serving,settings,thread,users
 
 CLSS public final io.epona.broker.BrokerStartException
 innr public final static !enum Reason
@@ -58,6 +64,7 @@ meth public boolean isClosed()
 meth public boolean responds(long)
 meth public int port()
 meth public io.epona.broker.users.Users users()
+meth public java.lang.String monitorVmUri()
 meth public java.lang.String uri()
 meth public java.lang.String vmUri()
 meth public java.util.Optional<java.lang.String> tlsUri()
@@ -67,10 +74,28 @@ meth public static io.epona.broker.BrokerBuilder builder()
 meth public void awaitEnd() throws java.lang.InterruptedException
 meth public void close()
 meth public void reload()
+meth public void sampleMetrics(java.time.Duration)
 supr java.lang.Object
-hfds LOGGER,access,end,failure,isClosed,journal,port,settings,tlsPort,transport
+hfds LOGGER,REPAIR_ADVICE,access,budgets,end,failure,isClosed,journal,port,reloadErrors,settings,tlsPort,transport
 
 CLSS abstract interface io.epona.broker.package-info
+
+CLSS public final io.epona.broker.settings.Budgets
+cons public init(long,long,int)
+fld public final static io.epona.broker.settings.Budgets UNLIMITED
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public int openFiles()
+meth public int sockets(boolean)
+meth public io.epona.broker.settings.Budgets withHeap(long)
+meth public long directMemory()
+meth public long heap()
+meth public long journalBuffers()
+meth public long socketBuffers()
+meth public static io.epona.broker.settings.Budgets ofProcess()
+supr java.lang.Record
+hfds JOURNAL_FILES,MAX_BYTES,MIN_DIRECT_MEMORY,MIN_SOCKETS,TLS_SOCKET_BYTES,directMemory,heap,openFiles
 
 CLSS public final io.epona.broker.settings.DeliveryPolicy
 cons public init(int,long,double,long,double,java.lang.String,java.lang.String)
@@ -91,8 +116,9 @@ meth public java.lang.String expiryQueueOf(java.lang.String)
 meth public long maxRedeliveryDelayMs()
 meth public long redeliveryDelayMs()
 meth public long redeliveryDelayMs(int,double)
+meth public static java.lang.String queueOf(java.lang.String,java.lang.String)
 supr java.lang.Record
-hfds PLACE,deadLetterQueue,expiryQueue,maxDeliveries,maxRedeliveryDelayMs,redeliveryBackoff,redeliveryDelayMs,redeliveryJitter
+hfds PLACEHOLDER,deadLetterQueue,expiryQueue,maxDeliveries,maxRedeliveryDelayMs,redeliveryBackoff,redeliveryDelayMs,redeliveryJitter
 
 CLSS public final io.epona.broker.settings.DestinationLimits
 cons public init(long,long,long,io.epona.broker.settings.DestinationLimits$AtLimit)
@@ -131,6 +157,7 @@ meth public boolean isEmpty()
 meth public boolean isExclusive()
 meth public boolean isPausedForReceivers()
 meth public boolean isPausedForSenders()
+meth public boolean saysTrace()
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
@@ -138,20 +165,25 @@ meth public io.epona.broker.settings.DeliveryPolicy over(io.epona.broker.setting
 meth public io.epona.broker.settings.DestinationLimits over(io.epona.broker.settings.DestinationLimits)
 meth public io.epona.broker.settings.DestinationProperties with(java.util.Map<java.lang.String,java.lang.String>)
 meth public io.epona.broker.settings.Retention over(io.epona.broker.settings.Retention)
+meth public io.epona.broker.settings.Tracking over(io.epona.broker.settings.Tracking)
 meth public java.lang.String lastValueKey()
 meth public java.lang.String pauseReason()
 meth public java.lang.String paused()
 meth public java.util.SortedMap<java.lang.String,java.lang.String> values()
+meth public static boolean isSameValue(java.lang.String,java.lang.String,java.lang.String)
 supr java.lang.Record
-hfds ANY_TEXT,KEYS,MAX_TEXT_LENGTH,PAUSED,PAUSE_REASON,RECEIVERS,SENDERS,values
+hfds ANY_TEXT,KEYS,MAX_TEXT_LENGTH,PAUSED,PAUSE_REASON,RECEIVERS,SENDERS,TRACE,values
 hcls Key
 
 CLSS public final io.epona.broker.settings.DestinationSettings
 cons public init(boolean,java.util.List<io.epona.broker.settings.DestinationSettings$Rule>)
 fld public final static io.epona.broker.settings.DestinationSettings DEFAULT
+fld public final static java.lang.String QUARANTINE_QUEUE = "epona.quarantine"
 innr public final static Rule
 meth public boolean isAutoCreated()
 meth public boolean isForDeadLetters(java.lang.String)
+meth public boolean isOwnDeadLetterQueue(java.lang.String)
+meth public boolean setsDeliveryLimit(java.lang.String)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
@@ -161,8 +193,11 @@ meth public io.epona.broker.settings.DestinationSettings autoCreated(boolean)
 meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,io.epona.broker.settings.DeliveryPolicy)
 meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits)
 meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention)
+meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking)
 meth public io.epona.broker.settings.Retention retention(java.lang.String)
+meth public io.epona.broker.settings.Tracking tracking(java.lang.String)
 meth public java.util.List<io.epona.broker.settings.DestinationSettings$Rule> rules()
+meth public java.util.Optional<java.lang.String> patternOf(java.lang.String)
 supr java.lang.Record
 hfds isAutoCreated,rules
 
@@ -170,6 +205,7 @@ CLSS public final static io.epona.broker.settings.DestinationSettings$Rule
  outer io.epona.broker.settings.DestinationSettings
 cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy)
 cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention)
+cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
@@ -177,8 +213,9 @@ meth public io.epona.broker.settings.DeliveryPolicy policy()
 meth public io.epona.broker.settings.DestinationLimits limits()
 meth public io.epona.broker.settings.NamePattern pattern()
 meth public io.epona.broker.settings.Retention retention()
+meth public io.epona.broker.settings.Tracking tracking()
 supr java.lang.Record
-hfds limits,pattern,policy,retention
+hfds limits,pattern,policy,retention,tracking
 
 CLSS public final io.epona.broker.settings.Limits
 cons public init(long,long,long,int)
@@ -207,6 +244,12 @@ meth public static io.epona.broker.settings.NamePattern of(java.lang.String)
 supr java.lang.Object
 hfds text,words
 
+CLSS public final io.epona.broker.settings.ProcessLimits
+meth public static long maxDirectMemory()
+meth public static long maxOpenFiles()
+supr java.lang.Object
+hfds OPEN_FILES
+
 CLSS public final io.epona.broker.settings.Retention
 cons public init(long,long)
 fld public final static io.epona.broker.settings.Retention NONE
@@ -219,6 +262,31 @@ meth public long bytes()
 meth public long ms()
 supr java.lang.Record
 hfds bytes,ms
+
+CLSS public final io.epona.broker.settings.Tracking
+cons public init(java.util.List<java.lang.String>,io.epona.broker.settings.Tracking$Trace)
+fld public final static io.epona.broker.settings.Tracking DEFAULT
+innr public final static !enum Trace
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public io.epona.broker.settings.Tracking$Trace trace()
+meth public java.util.List<java.lang.String> indexedProperties()
+meth public static boolean areNames(java.lang.String)
+meth public static io.epona.broker.settings.Tracking of(java.lang.String,java.lang.String)
+supr java.lang.Record
+hfds SEPARATOR,indexedProperties,trace
+
+CLSS public final static !enum io.epona.broker.settings.Tracking$Trace
+ outer io.epona.broker.settings.Tracking
+fld public final static io.epona.broker.settings.Tracking$Trace OFF
+fld public final static io.epona.broker.settings.Tracking$Trace ON
+fld public final static io.epona.broker.settings.Tracking$Trace SAMPLED
+meth public java.lang.String label()
+meth public static io.epona.broker.settings.Tracking$Trace valueOf(java.lang.String)
+meth public static io.epona.broker.settings.Tracking$Trace[] values()
+meth public static java.util.List<java.lang.String> labels()
+supr java.lang.Enum<io.epona.broker.settings.Tracking$Trace>
 
 CLSS abstract interface io.epona.broker.settings.package-info
 

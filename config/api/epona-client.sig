@@ -1,6 +1,31 @@
 #Signature file v4.1
 #Version 1.0
 
+CLSS public abstract io.epona.jms.ConnectionFactoryBean
+meth public abstract java.lang.String getClientId()
+meth public abstract java.lang.String getPassword()
+meth public abstract java.lang.String getUrl()
+meth public abstract java.lang.String getUserName()
+meth public abstract javax.net.ssl.SSLContext getSslContext()
+meth public abstract void setClientId(java.lang.String)
+meth public abstract void setPassword(java.lang.String)
+meth public abstract void setSslContext(javax.net.ssl.SSLContext)
+meth public abstract void setUrl(java.lang.String)
+meth public abstract void setUserName(java.lang.String)
+meth public final java.lang.String getBrokerURL()
+meth public final java.lang.String getBrokerUrl()
+meth public final java.lang.String getClientID()
+meth public final java.lang.String getUri()
+meth public final java.lang.String getUser()
+meth public final java.lang.String getUsername()
+meth public final void setBrokerURL(java.lang.String)
+meth public final void setBrokerUrl(java.lang.String)
+meth public final void setClientID(java.lang.String)
+meth public final void setUri(java.lang.String)
+meth public final void setUser(java.lang.String)
+meth public final void setUsername(java.lang.String)
+supr java.lang.Object
+
 CLSS public final io.epona.jms.EponaConnectionFactory
 cons public init()
 cons public init(java.lang.String)
@@ -21,14 +46,25 @@ meth public jakarta.jms.QueueConnection createQueueConnection() throws jakarta.j
 meth public jakarta.jms.QueueConnection createQueueConnection(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public jakarta.jms.TopicConnection createTopicConnection() throws jakarta.jms.JMSException
 meth public jakarta.jms.TopicConnection createTopicConnection(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public java.lang.String getClientId()
+meth public java.lang.String getPassword()
+meth public java.lang.String getUrl()
+meth public java.lang.String getUserName()
 meth public java.lang.String toString()
 meth public java.lang.String uri()
 meth public javax.naming.Reference getReference()
-supr java.lang.Object
-hfds OBJECT_FACTORY,credentials,runtime,serialVersionUID,uri
+meth public javax.net.ssl.SSLContext getSslContext()
+meth public void setClientId(java.lang.String)
+meth public void setPassword(java.lang.String)
+meth public void setSslContext(javax.net.ssl.SSLContext)
+meth public void setUrl(java.lang.String)
+meth public void setUserName(java.lang.String)
+supr io.epona.jms.ConnectionFactoryBean
+hfds OBJECT_FACTORY,clientId,credentials,password,runtime,serialVersionUID,sslContext,uri,userName
 
 CLSS public final io.epona.jms.EponaJms
 fld public final static int INDIVIDUAL_ACKNOWLEDGE = 101
+meth public static boolean isConnected(jakarta.jms.Connection)
 meth public static boolean isStored(jakarta.jms.Connection,java.lang.String) throws jakarta.jms.JMSException
 meth public static jakarta.jms.Topic beginningAt(jakarta.jms.Topic,java.lang.String) throws jakarta.jms.JMSException
 supr java.lang.Object
@@ -68,15 +104,26 @@ meth public jakarta.jms.XAQueueConnection createXAQueueConnection() throws jakar
 meth public jakarta.jms.XAQueueConnection createXAQueueConnection(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public jakarta.jms.XATopicConnection createXATopicConnection() throws jakarta.jms.JMSException
 meth public jakarta.jms.XATopicConnection createXATopicConnection(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public java.lang.String getClientId()
+meth public java.lang.String getPassword()
+meth public java.lang.String getUrl()
+meth public java.lang.String getUserName()
 meth public java.lang.String toString()
 meth public java.lang.String uri()
 meth public javax.naming.Reference getReference()
-supr java.lang.Object
+meth public javax.net.ssl.SSLContext getSslContext()
+meth public void setClientId(java.lang.String)
+meth public void setPassword(java.lang.String)
+meth public void setSslContext(javax.net.ssl.SSLContext)
+meth public void setUrl(java.lang.String)
+meth public void setUserName(java.lang.String)
+supr io.epona.jms.ConnectionFactoryBean
 hfds plain,serialVersionUID
 
 CLSS public abstract interface io.epona.jms.PoolableXAContext
 intf jakarta.jms.XAJMSContext
 meth public abstract boolean hasFailed()
+meth public void forgetEndedBranch()
 
 CLSS public final io.epona.jms.admin.DelayedMessages
 meth public io.epona.jms.admin.MessagesHandled cancel(java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
@@ -104,14 +151,58 @@ meth public long subscriptions()
 supr java.lang.Record
 hfds bytes,consumers,delayed,inFlight,isQueue,messages,name,properties,subscriptions
 
+CLSS public final io.epona.jms.admin.DurableSubscriptionInfo
+cons public init(java.lang.String,java.lang.String,java.lang.String,java.lang.String,boolean,boolean,long,io.epona.jms.admin.DurableSubscriptionInfo$Backlog)
+innr public final static Backlog
+meth public boolean isNoLocal()
+meth public boolean isShared()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public io.epona.jms.admin.DurableSubscriptionInfo$Backlog backlog()
+meth public java.lang.String clientId()
+meth public java.lang.String name()
+meth public java.lang.String selector()
+meth public java.lang.String topic()
+meth public long consumers()
+supr java.lang.Record
+hfds backlog,clientId,consumers,isNoLocal,isShared,name,selector,topic
+
+CLSS public final static io.epona.jms.admin.DurableSubscriptionInfo$Backlog
+ outer io.epona.jms.admin.DurableSubscriptionInfo
+cons public init(long,long,long,long,long,boolean)
+meth public boolean isCatchingUp()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public long bytes()
+meth public long delayed()
+meth public long inFlight()
+meth public long messages()
+meth public long oldestMs()
+supr java.lang.Record
+hfds bytes,delayed,inFlight,isCatchingUp,messages,oldestMs
+
+CLSS public final io.epona.jms.admin.DurableSubscriptions
+meth public io.epona.jms.admin.DurableSubscriptionInfo find(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.MessagesHandled purge(java.lang.String,java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
+meth public java.util.Enumeration<jakarta.jms.Message> browse(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public java.util.List<io.epona.jms.admin.DurableSubscriptionInfo> list(java.lang.String) throws jakarta.jms.JMSException
+meth public long delete(java.lang.String,java.lang.String,boolean) throws jakarta.jms.JMSException
+meth public void forEach(java.lang.String,java.util.function.Consumer<io.epona.jms.admin.DurableSubscriptionInfo>) throws jakarta.jms.JMSException
+supr java.lang.Object
+hfds admin,session
+
 CLSS public final io.epona.jms.admin.EponaAdmin
 fld public final static long NO_LIMIT = 9223372036854775807
 intf java.lang.AutoCloseable
 meth public io.epona.jms.admin.DelayedMessages delayed(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DestinationInfo queue(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DestinationInfo topic(java.lang.String) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.DurableSubscriptions durableSubscriptions()
 meth public io.epona.jms.admin.MessagesHandled move(java.lang.String,java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled purge(java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.NamedReplay namedReplay(java.lang.String,io.epona.jms.admin.Replay) throws jakarta.jms.JMSException
 meth public java.util.List<io.epona.jms.admin.DestinationInfo> destinations(java.lang.String) throws jakarta.jms.JMSException
 meth public java.util.List<io.epona.jms.admin.SubscriptionInfo> subscriptions(java.lang.String) throws jakarta.jms.JMSException
 meth public long beginReplay(io.epona.jms.admin.Replay) throws jakarta.jms.JMSException
@@ -137,9 +228,9 @@ meth public void resumeTopic(java.lang.String) throws jakarta.jms.JMSException
 meth public void seek(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public void setQueueProperties(java.lang.String,boolean,java.util.Map<java.lang.String,java.lang.String>) throws jakarta.jms.JMSException
 meth public void setTopicProperties(java.lang.String,boolean,java.util.Map<java.lang.String,java.lang.String>) throws jakarta.jms.JMSException
+meth public void stepDown(long) throws jakarta.jms.JMSException
 supr java.lang.Object
-hfds PAGE_ROWS,STEP_MESSAGES,administration,link
-hcls Pages,Step
+hfds PAGE_ROWS,administration,link,session
 
 CLSS public final io.epona.jms.admin.MessagesHandled
 cons public init(long,long)
@@ -150,6 +241,25 @@ meth public long count()
 meth public long leftInFlight()
 supr java.lang.Record
 hfds count,leftInFlight
+
+CLSS public final io.epona.jms.admin.NamedReplay
+innr public final static Start
+meth public io.epona.jms.admin.NamedReplay$Start begin() throws jakarta.jms.JMSException
+meth public long finish(long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
+meth public void forget() throws jakarta.jms.JMSException
+supr java.lang.Object
+hfds administration,past
+
+CLSS public final static io.epona.jms.admin.NamedReplay$Start
+ outer io.epona.jms.admin.NamedReplay
+cons public init(long,boolean)
+meth public boolean isResumed()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public long number()
+supr java.lang.Record
+hfds isResumed,number
 
 CLSS public final !enum io.epona.jms.admin.Paused
 fld public final static io.epona.jms.admin.Paused BOTH
@@ -284,7 +394,7 @@ cons public init()
 intf javax.naming.spi.ObjectFactory
 meth public java.lang.Object getObjectInstance(java.lang.Object,javax.naming.Name,javax.naming.Context,java.util.Hashtable<?,?>) throws javax.naming.NamingException
 supr java.lang.Object
-hfds MAKERS,NAME,URI
+hfds CLIENT_ID,DESTINATION_NAME,URL,USER_NAME
 
 CLSS abstract interface io.epona.jms.jndi.package-info
 

@@ -75,6 +75,13 @@
             <artifactId>javax.jms-api</artifactId>
             <scope>provided</scope>
         </dependency>
+        <!-- Bundled in the adapters; named here for its license. -->
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-jdk14</artifactId>
+            <version>${slf4j.version}</version>
+            <scope>provided</scope>
+        </dependency>
         <!-- Reads what Helm and Compose render. -->
         <dependency>
             <groupId>org.yaml</groupId>

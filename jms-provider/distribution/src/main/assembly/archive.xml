@@ -69,7 +69,53 @@
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>
+        <!-- Logback's jars have no license text. -->
+        <fileSet>
+            <directory>src/main/licenses/logback</directory>
+            <outputDirectory>licenses/logback-classic</outputDirectory>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
+        <fileSet>
+            <directory>src/main/licenses/logback</directory>
+            <outputDirectory>licenses/logback-core</outputDirectory>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
     </fileSets>
+    <!-- The libraries under the Apache License whose jars lack its text. -->
+    <files>
+        <file>
+            <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/aeron-archive</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/aeron-client</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/aeron-cluster</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/aeron-driver</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/agrona</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/picocli</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+    </files>
     <dependencySets>
         <dependencySet>
             <outputDirectory>lib</outputDirectory>
@@ -179,10 +225,11 @@
             <directoryMode>0755</directoryMode>
         </dependencySet>
         <dependencySet>
-            <outputDirectory>licenses/javax.jms-api</outputDirectory>
+            <outputDirectory>licenses/${artifact.artifactId}</outputDirectory>
             <scope>provided</scope>
             <includes>
                 <include>javax.jms:javax.jms-api</include>
+                <include>org.slf4j:slf4j-jdk14</include>
             </includes>
             <useProjectArtifact>false</useProjectArtifact>
             <useStrictFiltering>true</useStrictFiltering>
