@@ -166,9 +166,11 @@ class ArchiveTest {
         Path bin = Files.createDirectories(scratch.resolve("jdk/bin"));
         Path java = Files.writeString(bin.resolve("java"), """
                 #!/bin/sh
-                [ "$1" = -version ] || { echo started; exit; }
-                kill -$SIGNAL $LAUNCHER
-                echo 'openjdk version "17.0.2"' >&2
+                case $* in
+                    -version) kill -$SIGNAL $LAUNCHER; echo 'openjdk version "17.0.2"' >&2 ;;
+                    *EponaCli*) echo started ;;
+                    *) exit 1 ;;
+                esac
                 """);
         assertTrue(java.toFile().setExecutable(true));
         Map<String, String> variables = Map.of("JAVA_HOME", bin.getParent().toString(), "SIGNAL", signal);
