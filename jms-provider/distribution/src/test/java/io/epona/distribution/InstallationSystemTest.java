@@ -9,10 +9,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the manual's commands for a single broker, from the archive and from the Debian package. */
+@Timeout(600)
 class InstallationSystemTest {
     private static final List<String> ORDERS = List.of("one", "two", "three");
     private static final String AS_OPS = " --user ops --password-file ops.password";
