@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class ClusterNodeProcess {
     private final int httpPort = Ports.next();
     private final Path config;
     private List<String> java;
+    private Optional<ShiftedWallClock> clock = Optional.empty();
     private long lastActionNs;
 
     /** Null while the test keeps the node stopped. */
@@ -71,6 +73,20 @@ final class ClusterNodeProcess {
         java = newJava;
     }
 
+    /** Gives it a wall clock of its own from the next start on, if the machine allows that. */
+    void installClock() throws IOException, InterruptedException {
+        clock = ShiftedWallClock.create(config.getParent());
+    }
+
+    boolean hasOwnClock() {
+        return clock.isPresent();
+    }
+
+    void setClock(Duration ahead) throws IOException {
+        clock.orElseThrow().set(ahead);
+        note("clock set: ahead=" + ahead);
+    }
+
     void start() throws IOException {
         List<String> command = new ArrayList<>(java);
         command.addAll(List.of(EponaCli.class.getName(), "run", "--until-stdin-ends", "--log-level", "info"));
@@ -78,8 +94,9 @@ final class ClusterNodeProcess {
         command.addAll(List.of("--port", Integer.toString(clientPort), "--http-port", Integer.toString(httpPort)));
         command.addAll(List.of("--cluster-node", Integer.toString(number)));
         note("start");
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        clock.ifPresent(own -> builder.environment().putAll(own.environment()));
+        process = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
     }

@@ -9,14 +9,19 @@ import java.util.stream.Stream;
 /** Draws the faults of a round. */
 final class FaultPlan {
     static final List<Fault> CATALOG = Stream.of(
-                    ProcessFaults.all(), NetworkFaults.all(), StorageFaults.all(), FullDiskFaults.all())
+                    ProcessFaults.all(),
+                    NetworkFaults.all(),
+                    StorageFaults.all(),
+                    FullDiskFaults.all(),
+                    ClockFaults.all(),
+                    List.of(ReloadFaults.BAD_RELOAD))
             .flatMap(List::stream)
             .toList();
 
     /** The short run has one fault for each of these. */
     private static final List<String> SHORT = List.of(
             "released-client",
-            "kill-all",
+            "clock-boot",
             "stuck-idle",
             "pause-leader",
             "partition",

@@ -27,8 +27,10 @@ final class FaultRound {
     /** @param hasTime is checked before each remaining fault of the model */
     void run(FaultTable table, BooleanSupplier hasTime) throws Exception {
         Random random = new Random(seed);
+        boolean isTls = settings.isTlsIn(seed);
         List<Fault> plan = FaultPlan.draw(settings, random).stream()
                 .filter(fault -> fault.needs().compareTo(available) <= 0)
+                .filter(fault -> isTls || fault != ReloadFaults.BAD_RELOAD)
                 .toList();
         boolean hasDisks = available != Needs.PROCESSES;
         boolean hasPassed = false;
@@ -37,9 +39,12 @@ final class FaultRound {
             for (ClusterNodeProcess node : hasDisks ? cluster.nodes : List.<ClusterNodeProcess>of()) {
                 TmpfsDisks.mount(node);
             }
-            cluster.start(settings.heartbeatTimeoutMs(), settings.isTls());
+            for (ClusterNodeProcess node : cluster.nodes) {
+                node.installClock();
+            }
+            cluster.start(settings.heartbeatTimeoutMs(), isTls);
             cluster.awaitRejoin();
-            assertEquals(settings.isTls(), NodeStatus.of(cluster.leader()).isEncrypted(), "encrypted");
+            assertEquals(isTls, NodeStatus.of(cluster.leader()).isEncrypted(), "encrypted");
             FaultTestCluster rig = new FaultTestCluster(cluster, directory, settings.heartbeatTimeoutMs());
             FaultInjector injector = new FaultInjector(rig, plan, random, table);
             if (settings.hasModel()) {

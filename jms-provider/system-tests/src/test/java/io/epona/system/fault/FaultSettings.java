@@ -11,7 +11,7 @@ import java.util.Random;
  * @param kinds names of faults, or their first words; empty: the short selection
  * @param faultCount in a round; 0: each of the kinds once
  * @param hasModel false: the ledger is the only load
- * @param isTls whether the nodes encrypt their traffic
+ * @param isTls whether the nodes encrypt their traffic in every round
  */
 record FaultSettings(
         long seed,
@@ -40,6 +40,11 @@ record FaultSettings(
                 Boolean.parseBoolean(System.getProperty("epona.model", "true")),
                 Boolean.getBoolean("epona.tls"),
                 Integer.getInteger("epona.heartbeatTimeoutMs", 2_000));
+    }
+
+    /** Every other round of all faults is encrypted, and so is one that names a fault of the certificates. */
+    boolean isTlsIn(long roundSeed) {
+        return isTls || kinds.contains(ReloadFaults.BAD_RELOAD.name()) || kinds.contains(ALL) && roundSeed % 2 == 0;
     }
 
     /** The system properties that repeat one round. */

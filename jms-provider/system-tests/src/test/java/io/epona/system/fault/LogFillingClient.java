@@ -8,6 +8,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.system.model.ModelBroker;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,8 @@ final class LogFillingClient implements AutoCloseable {
     private static final long RECEIVE_TIMEOUT_MS = 60_000;
     private static final String KEPT = "kept";
     private static final String BULK = "bulk";
+    private static final String EXPIRING = "expiring";
+    private static final String DELAYED = "delayed";
 
     private final JMSContext context;
     private final SplittableRandom bodies = new SplittableRandom(0);
@@ -34,13 +37,29 @@ final class LogFillingClient implements AutoCloseable {
         context.createProducer().send(context.createQueue(ModelBroker.FOREIGN_PREFIX + queue), text);
     }
 
+    /** Sends a message that expires after this time, and one that is delayed for as long. */
+    void sendTimed(String text, Duration time) {
+        context.createProducer()
+                .setTimeToLive(time.toMillis())
+                .send(context.createQueue(ModelBroker.FOREIGN_PREFIX + EXPIRING), text);
+        context.createProducer()
+                .setDeliveryDelay(time.toMillis())
+                .send(context.createQueue(ModelBroker.FOREIGN_PREFIX + DELAYED), text);
+    }
+
+    /** Checks that the time of none of these messages of {@link #sendTimed} has come. */
+    void expectTimed(List<String> texts) {
+        expect(EXPIRING, texts);
+        expect(DELAYED, List.of());
+    }
+
     /** Consumes a queue, which must hold exactly these messages. */
     void expect(String queue, List<String> texts) {
         try (JMSConsumer consumer = consumer(queue)) {
             for (String text : texts) {
                 assertEquals(text, consumer.receiveBody(String.class, RECEIVE_TIMEOUT_MS), "queue=" + queue);
             }
-            assertNull(consumer.receiveNoWait(), "duplicate: queue=" + queue);
+            assertNull(consumer.receiveNoWait(), "unexpected message: queue=" + queue);
         }
     }
 

@@ -79,15 +79,20 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
+    /** The one that all nodes share, if they use TLS. */
+    Path certificate() {
+        return directory.resolve("certificates").resolve("broker.pem");
+    }
+
     private List<String> createCertificates() {
-        Path certificates = directory.resolve("certificates");
+        Path certificates = certificate().getParent();
         List<String> command =
                 new ArrayList<>(List.of("certificate", "create", "--directory", certificates.toString()));
         nodes.forEach(node -> command.addAll(List.of("--host", node.member.host())));
         CliRun created = CliRun.run("", command.toArray(String[]::new));
         assertEquals(0, created.exitCode(), created::toString);
         return List.of(
-                "cluster.tls.certificate=" + certificates.resolve("broker.pem"),
+                "cluster.tls.certificate=" + certificate(),
                 "cluster.tls.trust=" + certificates.resolve("authority.pem"));
     }
 

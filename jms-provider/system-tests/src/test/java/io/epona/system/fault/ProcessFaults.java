@@ -26,7 +26,7 @@ final class ProcessFaults {
         return List.of(
                 KILL_LEADER,
                 new Fault("kill-follower", Needs.PROCESSES, rig -> kill(rig, rig.follower())),
-                new Fault("kill-all", Needs.PROCESSES, ProcessFaults::killAll),
+                new Fault("kill-all", Needs.PROCESSES, rig -> killAll(rig, down -> {})),
                 new Fault("released-client", Needs.PROCESSES, ProcessFaults::killLeaderOfReleasedClient),
                 new Fault("terminate", Needs.PROCESSES, ProcessFaults::terminate),
                 new Fault("pause-short", Needs.PROCESSES, ProcessFaults::pauseAroundTimeout),
@@ -45,11 +45,12 @@ final class ProcessFaults {
     }
 
     /** In one of four cases, two nodes have to serve before the third is back. */
-    private static void killAll(FaultTestCluster rig) throws Exception {
+    static void killAll(FaultTestCluster rig, Fault.Action whileDown) throws Exception {
         List<ClusterNodeProcess> nodes = new ArrayList<>(rig.cluster.nodes);
         Collections.shuffle(nodes, rig.random);
         long committed = NodeStatus.of(nodes.get(0)).logPosition();
         ClusterNodeProcess.kill(nodes);
+        whileDown.inject(rig);
         nodes.get(0).start();
         nodes.get(1).start();
         if (rig.random.nextInt(4) == 0) {
