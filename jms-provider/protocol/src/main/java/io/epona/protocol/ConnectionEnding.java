@@ -1,7 +1,7 @@
 package io.epona.protocol;
 
 /**
- * What the end of a link means for its connection. Client and broker both decide it here, from the code of the {@code
+ * Whether the end of a link is final or resumable for its connection. Client and broker both decide it here, from the code of the {@code
  * Disconnect} frame. A link that ends without that frame is {@link #RESUMABLE}.
  */
 public enum ConnectionEnding {

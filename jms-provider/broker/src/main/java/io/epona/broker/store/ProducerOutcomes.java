@@ -4,7 +4,7 @@ import io.epona.protocol.ErrorCode;
 import java.util.Map;
 
 /**
- * What the broker knows about a producer's sequences. One that lies after {@code unknownTo}, up to {@code lastSequence},
+ * The known outcomes of a producer's sequences. One that lies after {@code unknownTo}, up to {@code lastSequence},
  * and is not among the rejections has succeeded.
  *
  * @param lastSequence the last processed sequence; 0 if there is none, or if the producer is forgotten

@@ -2,7 +2,7 @@ package io.epona.protocol.loop;
 
 import io.epona.shaded.io.netty.channel.EventLoop;
 
-/** What the client needs from its event loop. {@link ClientEventLoop} is the real one, and describes the methods. */
+/** The client's view of its event loop. {@link ClientEventLoop} is the real one, and describes the methods. */
 public interface ClientLoop extends EventLoop {
     /** See {@link LoopClock}. Any thread. */
     default long nowNs() {

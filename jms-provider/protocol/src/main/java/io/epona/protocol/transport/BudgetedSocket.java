@@ -2,7 +2,7 @@ package io.epona.protocol.transport;
 
 import io.epona.protocol.ErrorCode;
 
-/** What the budgets for memory and file descriptors need from a socket. Event loop only. */
+/** A socket as seen by the budgets for memory and file descriptors. Event loop only. */
 interface BudgetedSocket {
     /** Reading is to pause, or to resume. */
     void setWaitingForMemory(boolean isWaiting);

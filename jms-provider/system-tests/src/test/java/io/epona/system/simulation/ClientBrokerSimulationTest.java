@@ -41,7 +41,7 @@ class ClientBrokerSimulationTest {
     private static final int MAX_SEED_COUNT = 400;
     private static final int SOAK_MINUTES = 60;
 
-    /** What the applications must have been told in some run of the fixed seeds. */
+    /** The outcomes that applications must observe in some run of the fixed seeds. */
     private static final List<String> OUTCOMES = List.of(
             "send confirmed",
             "send RESOURCES_EXHAUSTED",

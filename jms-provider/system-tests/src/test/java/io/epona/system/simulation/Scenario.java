@@ -172,6 +172,7 @@ record Scenario(
         return timeouts + "&prefetchMessages=" + oneOf(random, List.of(0, 1, 5, 1_000, 1_000))
                 + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))
                 + "&transactionReplayBytes=" + oneOf(random, List.of(1_000, 16 * MIB, 16 * MIB))
+                + "&completionBacklogBytes=" + oneOf(random, List.of(2_000, 16 * MIB, 16 * MIB))
                 + "&earlyBranchEnds=" + random.nextInt(2)
                 + (has(Feature.COMPRESSION) && random.nextBoolean() ? "&compression=lz4" : "");
     }

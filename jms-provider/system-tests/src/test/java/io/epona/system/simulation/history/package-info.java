@@ -1,2 +1,2 @@
-/** What the applications of a simulation were told, and the checker of the guarantees. It knows nothing of Epona. */
+/** The history of a simulation's applications, and the checker of the guarantees. It knows nothing of Epona. */
 package io.epona.system.simulation.history;
