@@ -294,11 +294,11 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         } else if (owner.isSelective()) {
             return owner.cursor().offerSkipped(key);
         }
-        for (QueuePriorityLane lane : lanes) {
-            long number = lane == null ? 0 : lane.firstSkipped(key);
+        for (int priority = 0; priority < lanes.length; priority++) {
+            long number = lanes[priority] == null ? 0 : lanes[priority].firstSkipped(key);
             if (number != 0) {
                 isOffered = true;
-                offerCount += owner.offer(number) ? 1 : 0;
+                offerCount += owner.offer(priority, number) ? 1 : 0;
             }
         }
         return isOffered;

@@ -5,6 +5,11 @@ import io.epona.protocol.Protocol;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer {
+    /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
+    private static final int OFFER_RANK_SHIFT = 59;
+
+    private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
+
     private final MessageQueue queue;
     private final ConsumerDeliverySender target;
     /** Null unless the consumer has a selector. */
@@ -260,16 +265,17 @@ public final class QueueConsumer {
     }
 
     /** Offers a skipped message of a group that the consumer owns. Returns false if it was already offered. */
-    boolean offer(long number) {
+    boolean offer(int priority, long number) {
+        assert number <= OFFER_NUMBER_MASK;
         if (offers == null) {
             offers = new LongHeap();
         }
-        return offers.add(number);
+        return offers.add((long) (MessageQueue.PRIORITIES - priority) << OFFER_RANK_SHIFT | number);
     }
 
-    /** The lowest offered message number, or 0. */
+    /** The number of the first offered message in the order of delivery, or 0. */
     long firstOffer() {
-        return offers == null || offers.isEmpty() ? 0 : offers.peek();
+        return offers == null || offers.isEmpty() ? 0 : offers.peek() & OFFER_NUMBER_MASK;
     }
 
     void dropOffer() {

@@ -92,10 +92,14 @@ class GroupedQueueTest {
     }
 
     private void add(int group, boolean isClosing) {
+        add(group, isClosing, PRIORITY);
+    }
+
+    private void add(int group, boolean isClosing, int priority) {
         lastNumber++;
-        queue.add(lastNumber, lastNumber * 8, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
+        queue.add(lastNumber, lastNumber * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
         if (group != 0) {
-            queue.setLastGroup(PRIORITY, MessageGroupKey.of((long) group << 40, isClosing));
+            queue.setLastGroup(priority, MessageGroupKey.of((long) group << 40, isClosing));
         }
     }
 
@@ -204,6 +208,24 @@ class GroupedQueueTest {
         dispatch(0);
 
         assertEquals(List.of(1L, 2L, 3L), active.numbers());
+    }
+
+    @Test
+    void shouldDeliverTheSkippedMessagesOfAGroupByPriority() {
+        Reader first = new Reader(10);
+        first.consumer.configureGroups(false, true);
+        add(1);
+        dispatch(0);
+        Reader second = new Reader(10);
+        for (int priority : new int[] {1, 6, 9, 9}) {
+            add(1, false, priority);
+        }
+        dispatch(0);
+        queue.detach(second.consumer);
+
+        dispatch(0);
+
+        assertEquals(List.of(1L, 4L, 5L, 3L, 2L), first.numbers());
     }
 
     @Test
