@@ -56,12 +56,17 @@ public final class ModelTestRunner {
      * fresh ones for so long.
      */
     public void runSeeds(int count) {
+        runSeeds(1, count);
+    }
+
+    /** Like {@link #runSeeds(int)}, with the fixed seeds of this range. */
+    public void runSeeds(int firstFixed, int lastFixed) {
         Long single = Long.getLong("epona.seed");
         long minutes = Long.getLong("epona.minutes", 0);
         if (single != null) {
             run(single);
         } else if (minutes == 0) {
-            LongStream.rangeClosed(1, count).forEach(this::run);
+            LongStream.rangeClosed(firstFixed, lastFixed).forEach(this::run);
         } else {
             long first = new Random().nextLong(Long.MAX_VALUE / 2);
             long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);

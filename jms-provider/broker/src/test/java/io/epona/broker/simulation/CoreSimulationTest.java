@@ -39,9 +39,11 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow")
 class CoreSimulationTest {
-    private static final int SEED_COUNT = 400;
-    private static final int OPERATIONS = 300;
-    private static final int SHRINK_RUNS = 150;
+    /** {@link CoreSimulationSecondHalfTest} runs as many more. */
+    static final int SEED_COUNT = 200;
+
+    static final int OPERATIONS = 300;
+    static final int SHRINK_RUNS = 150;
     private static final Pattern FRAME = Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"");
 
     /**

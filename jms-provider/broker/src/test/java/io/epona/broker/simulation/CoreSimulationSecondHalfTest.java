@@ -1,0 +1,26 @@
+package io.epona.broker.simulation;
+
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.scenario.ModelTestRunner;
+import java.util.EnumSet;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** More seeds of {@link CoreSimulationTest}, in a class of their own so that both test JVMs share the work. */
+@Tag("slow")
+class CoreSimulationSecondHalfTest {
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.DAYS)
+    void shouldDoWhatTheModelPredicts() {
+        WireCoverage coverage = new WireCoverage();
+        ModelTestRunner check = new ModelTestRunner(
+                setup -> new SimulationDriver(setup, coverage),
+                EnumSet.allOf(ModelTestFeature.class),
+                CoreSimulationTest.OPERATIONS,
+                CoreSimulationTest.SHRINK_RUNS);
+
+        check.runSeeds(CoreSimulationTest.SEED_COUNT + 1, 2 * CoreSimulationTest.SEED_COUNT);
+    }
+}
