@@ -50,13 +50,21 @@ public final class InterNodeTls {
                         "cluster.tls.certificate is not for this node's host in cluster.members: host=" + host
                                 + " names=" + names);
             }
-            CertificateUsage.SERVER.require(own);
-            CertificateUsage.CLIENT.require(own);
+            if (isIssuerTrusted(read) && !isPinned(own, read)) {
+                CertificateUsage.SERVER.require(own);
+                CertificateUsage.CLIENT.require(own);
+            }
             // The node's own CAs stand for those of its peers, unless each trusts only the others' certificates.
             if (former != null && isIssuerTrusted(former)) {
                 checkTrusted(read);
             }
         });
+    }
+
+    /** A peer does not check the usages of a certificate that is itself in its truststore. */
+    private static boolean isPinned(X509Certificate own, ReloadingSslContext.Content content) {
+        return own.getIssuerX500Principal().equals(own.getSubjectX500Principal())
+                || List.of(content.trust().getAcceptedIssuers()).contains(own);
     }
 
     /** Also if the certificate in force has expired. */

@@ -100,6 +100,18 @@ class CertificateReloadTest {
     }
 
     @Test
+    void shouldStartANodeWhoseCertificateIsTrustedItselfWhateverItsUsages() throws Exception {
+        replace(files.certificate(), serverOnly);
+        replace(files.trust(), serverOnly);
+
+        ReloadingSslContext node = InterNodeTls.context(files, HOST);
+
+        // A reload asks the JDK's trust manager, as a peer does.
+        replace(files.trust(), serverOnly, nextAuthority.certificate());
+        assertEquals("", node.reloadError());
+    }
+
+    @Test
     void shouldAcceptEachStepOfACaRotation() throws Exception {
         ReloadingSslContext node = InterNodeTls.context(files, HOST);
         Instant first = node.validUntil();
