@@ -161,7 +161,7 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      */
     JournalCursor cursor(long position, long limit);
 
-    /** Like {@link #cursor}, but reads what has been written from the files, even if it is still in memory. */
+    /** Like {@link #cursor}, but only to verify: reads from the files what has been written, even if it is still in memory. */
     default JournalCursor fileCursor(long position, long limit) {
         return cursor(position, limit);
     }

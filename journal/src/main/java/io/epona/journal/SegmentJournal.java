@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -338,15 +339,16 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public JournalCursor cursor(long position, long limit) {
-        return cursor(position, limit, hotTail::find);
+        return cursor(position, limit, hotTail::find, damage::onDamaged);
     }
 
     @Override
     public JournalCursor fileCursor(long position, long limit) {
-        return cursor(position, limit, at -> at < writer.durablePosition() ? null : hotTail.find(at));
+        return cursor(position, limit, at -> at < writer.durablePosition() ? null : hotTail.find(at), damage::onLatent);
     }
 
-    private JournalCursor cursor(long position, long limit, LongFunction<JournalWriteBuffer> inMemory) {
+    private JournalCursor cursor(
+            long position, long limit, LongFunction<JournalWriteBuffer> inMemory, BiConsumer<Long, String> onDamaged) {
         if (position < oldestPosition() || limit > appendPosition()) {
             throw new IllegalArgumentException("range is outside the log: position=" + position + " limit=" + limit
                     + " oldestPosition=" + oldestPosition() + " appendPosition=" + appendPosition());
@@ -356,7 +358,7 @@ public final class SegmentJournal implements Journal {
                 inMemory,
                 new JournalRecordChecksum(journalId),
                 writer::durablePosition,
-                damage,
+                onDamaged,
                 position,
                 limit);
     }
@@ -366,9 +368,9 @@ public final class SegmentJournal implements Journal {
         damage.listen(listener);
     }
 
-    /** Describes the first damage that the owner has read; null if there has been none. */
-    public String firstDamage() {
-        return damage.firstDamage();
+    /** The damage that the owner has read. */
+    public JournalDamageMonitor damage() {
+        return damage;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
-import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
@@ -11,6 +10,7 @@ import io.epona.journal.segment.SlidingFileWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
@@ -22,7 +22,7 @@ final class SegmentJournalCursor implements JournalCursor {
     private final LongFunction<JournalWriteBuffer> inMemory;
     private final JournalRecordChecksum checksum;
     private final LongSupplier durablePosition;
-    private final JournalDamageMonitor damage;
+    private final BiConsumer<Long, String> onDamaged;
     private final long limit;
     private final NioBuffer view = new NioBuffer();
 
@@ -42,12 +42,12 @@ final class SegmentJournalCursor implements JournalCursor {
             LongFunction<JournalWriteBuffer> inMemory,
             JournalRecordChecksum checksum,
             LongSupplier durablePosition,
-            JournalDamageMonitor damage,
+            BiConsumer<Long, String> onDamaged,
             long position,
             long limit) {
         this.catalog = catalog;
         this.inMemory = inMemory;
-        this.damage = damage;
+        this.onDamaged = onDamaged;
         this.checksum = checksum;
         this.durablePosition = durablePosition;
         this.position = position;
@@ -199,7 +199,7 @@ final class SegmentJournalCursor implements JournalCursor {
     }
 
     private JournalFailedException damaged(String description) {
-        damage.onDamaged(position, description);
+        onDamaged.accept(position, description);
         return JournalFailedException.damage(description);
     }
 

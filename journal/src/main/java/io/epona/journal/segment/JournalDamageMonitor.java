@@ -6,6 +6,7 @@ import java.util.function.LongConsumer;
 public final class JournalDamageMonitor {
     private volatile LongConsumer listener = position -> {};
     private String firstDamage;
+    private String firstLatentDamage;
 
     /** Sets the listener for the positions of damaged and suspect records. */
     public void listen(LongConsumer newListener) {
@@ -18,13 +19,24 @@ public final class JournalDamageMonitor {
         listener.accept(position);
     }
 
+    /** Reports a damaged record that was read only to verify it. Owner thread only. */
+    public void onLatent(long position, String description) {
+        firstLatentDamage = firstLatentDamage == null ? description : firstLatentDamage;
+        listener.accept(position);
+    }
+
     /** Reports a record that is damaged unless its segment was dropped while it was read. Any thread. */
     public void onSuspect(long position) {
         listener.accept(position);
     }
 
-    /** The description of the first damage, null if there has been none. Owner thread only. */
+    /** Describes the first damaged record that a reader needed; null if there was none. Owner thread only. */
     public String firstDamage() {
         return firstDamage;
+    }
+
+    /** Likewise for {@link #onLatent}. */
+    public String firstLatentDamage() {
+        return firstLatentDamage;
     }
 }

@@ -124,10 +124,27 @@ final class ReplicatingLeaderJournal implements Journal {
      * nothing is proposed or delivered from then on, and the node resyncs.
      */
     private void failOverIfDamaged() {
-        if (files.firstDamage() != null) {
-            throw JournalFailedException.damage(
-                    "journal is damaged on this node's disk, failing over to another node: " + files.firstDamage());
+        if (isDamaged()) {
+            throw failover(files.damage().firstDamage());
         }
+    }
+
+    private boolean isDamaged() {
+        return files.damage().firstDamage() != null;
+    }
+
+    /** Damage that no reader has needed yet is not worth an outage, so it waits until the others are a quorum. */
+    private void failOverIfSpared() {
+        String latent = files.damage().firstLatentDamage();
+        if (latent != null
+                && consensus.view().map(view -> view.canStop(view.node())).orElse(true)) {
+            throw failover(latent);
+        }
+    }
+
+    private static JournalFailedException failover(String damage) {
+        return JournalFailedException.damage(
+                "journal is damaged on this node's disk, failing over to another node: " + damage);
     }
 
     private void propose() {
@@ -162,6 +179,7 @@ final class ReplicatingLeaderJournal implements Journal {
     @Override
     public boolean mayDeliver() {
         failOverIfDamaged();
+        failOverIfSpared();
         long nowNs = clock.nanoTime();
         if (nowNs - lastCheckNs > MAX_PAUSE_NS) {
             if (batch.isGroupOpen()) {
@@ -405,7 +423,9 @@ final class ReplicatingLeaderJournal implements Journal {
     public synchronized void close() {
         if (!isClosed) {
             isClosed = true;
-            flush(DurabilityLevel.OS);
+            if (!isDamaged()) {
+                flush(DurabilityLevel.OS);
+            }
             onClose.accept(this);
             files.abandon();
         }

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.journal.disk.DirectoryLock;
+import io.epona.server.cli.CliRun;
+import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.system.jms.integrity.DiskDamage;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -24,10 +28,12 @@ class DamagedLeaderTest {
     @TempDir
     private Path directory;
 
+    private final InMemoryConsensus cluster = new InMemoryConsensus(new Random(7));
+
     private InMemoryNodes startNodes() throws Exception {
         InMemoryNodes nodes = new InMemoryNodes(
                 directory,
-                new InMemoryConsensus(new Random(7)),
+                cluster,
                 builder -> builder.scrubRate(0)
                         .journal(journal -> journal.segmentLength(1024 * 1024)
                                 .writeBufferLength(4096)
@@ -57,6 +63,43 @@ class DamagedLeaderTest {
 
         assertTrue(nodes.node(0).failure().orElseThrow().getMessage().contains("damaged on this node's disk"));
         assertEquals("the-victim", received.get(60, TimeUnit.SECONDS));
+        // The node could not reopen its journal after a resync otherwise.
+        DirectoryLock.acquire(nodes.journal(0)).close();
+    }
+
+    @Test
+    void shouldServeDespiteDamageToAConsumedMessageUntilTheOthersAreAQuorum() throws Exception {
+        try (InMemoryNodes nodes = startNodes();
+                JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext();
+                JMSConsumer consumer = context.createConsumer(context.createQueue("q"))) {
+            context.createProducer().send(context.createQueue("q"), "the-victim");
+            assertEquals("the-victim", consumer.receiveBody(String.class, 30_000));
+            cluster.cutOff(2);
+            damage(nodes, context);
+
+            assertEquals(
+                    1, CliRun.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", nodes.uri()));
+            InMemoryNodes.await(() -> hasFoundDamage(nodes), "the damage is found");
+            context.createProducer().send(context.createQueue("q"), "next");
+            assertEquals("next", consumer.receiveBody(String.class, 30_000));
+
+            cluster.cutOff(InMemoryConsensus.NOBODY);
+            CompletableFuture<Void> sent = CompletableFuture.runAsync(
+                    () -> context.createProducer().send(context.createQueue("q"), "last"),
+                    task -> new Thread(task).start());
+            InMemoryNodes.await(() -> nodes.node(0).failure().isPresent(), "the damaged node stops");
+            nodes.elect(1);
+            sent.get(60, TimeUnit.SECONDS);
+            assertEquals("last", consumer.receiveBody(String.class, 30_000));
+        }
+    }
+
+    private static boolean hasFoundDamage(InMemoryNodes nodes) {
+        try (EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
+            return BrokerStatusSnapshot.number(BrokerStatusSnapshot.status(admin), "damagedRecords") > 0;
+        } catch (JMSException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Test
