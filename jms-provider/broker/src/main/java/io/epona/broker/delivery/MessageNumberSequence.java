@@ -69,6 +69,10 @@ public final class MessageNumberSequence {
         lastUnjournaled = last;
     }
 
+    long lastUnjournaled() {
+        return lastUnjournaled;
+    }
+
     /** Journals the last number, at most once a second, if messages in memory have taken it further. */
     public void mark() {
         // In earlier versions, this effect means that segments were dropped.

@@ -29,6 +29,8 @@ import io.epona.protocol.wire.DestinationKind;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
@@ -207,6 +209,25 @@ public final class SentMessageRouter {
             }
         }
         return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
+    }
+
+    /**
+     * Withholds a transaction's messages that have no journal record until the last record, its commit, is durable.
+     *
+     * <p>Otherwise: 1. A consumer receives a non-persistent one. 2. The broker crashes and loses the commit. 3. The
+     * transaction is rolled back, or is replayed and delivers the message again.
+     *
+     * @param firstNumber the lowest number that the transaction's messages may have
+     */
+    public void withholdUnjournaled(long firstNumber, Collection<SendDestination> targets) {
+        if (isJournalDurable && numbers.lastUnjournaled() >= firstNumber) {
+            for (SendDestination target : new HashSet<>(targets)) {
+                for (MessageQueue queue : target.queues()) {
+                    queue.releaseWithheld(effects.durablePosition());
+                    queue.withhold(firstNumber, effects.lastPosition());
+                }
+            }
+        }
     }
 
     /** The queues that accepted the message that was just published to this target. Valid until the next one. */

@@ -286,7 +286,7 @@ public final class MessageQueue {
         if (!awaitedHolders.isEmpty()) {
             return DispatchStopReason.DONE;
         }
-        turn.withhold(withheld == null ? NotYetDeliverableMessages.NONE : withheld.firstNumber(turn.durablePosition()));
+        turn.withhold(releaseWithheld(turn.durablePosition()));
         DispatchStopReason result = dispatcher.dispatch(turn);
         isCaughtUp = result != DispatchStopReason.LIMIT && !dispatcher.isEmpty();
         return result;
@@ -313,6 +313,15 @@ public final class MessageQueue {
      */
     public void withhold(long firstNumber, long position) {
         withheld = NotYetDeliverableMessages.plus(withheld, firstNumber, position);
+    }
+
+    /**
+     * Forgets the withheld messages whose records are durable. Dispatch does so too, but a queue may have no consumer.
+     *
+     * @return the first number that is still withheld
+     */
+    public long releaseWithheld(long durablePosition) {
+        return withheld == null ? NotYetDeliverableMessages.NONE : withheld.firstNumber(durablePosition);
     }
 
     void lock(QueueEntryChunk chunk, int index) {

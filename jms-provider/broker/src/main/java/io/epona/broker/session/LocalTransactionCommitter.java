@@ -104,6 +104,7 @@ public final class LocalTransactionCommitter {
         }
         if (effects.lastPosition() != before) {
             effects.transactionCommitted(producerId, sequence);
+            transaction.onCommitRecorded();
         }
         confirmer.advance(sequence, before);
         confirmer.confirm(effects.confirmablePosition(), sequence, 0);

@@ -41,6 +41,10 @@ public final class JournalEffectWriter {
     private long lastPosition = -1;
     private long groupPosition = -1;
     private boolean isGroupOpen;
+
+    /** Null for the writer of a checkpoint. */
+    private Journal journal;
+
     private boolean hasDeferrable;
     private boolean hasUrgent;
     private boolean isJoining;
@@ -122,7 +126,13 @@ public final class JournalEffectWriter {
 
     /** Directs effects to the journal. Called once, after recovery. */
     public void open(Journal openedJournal) {
+        journal = openedJournal;
         sink.open(new JournalEffectSink(openedJournal));
+    }
+
+    /** See {@link Journal#durablePosition}. */
+    public long durablePosition() {
+        return journal.durablePosition();
     }
 
     /** Directs effects to a checkpoint. */

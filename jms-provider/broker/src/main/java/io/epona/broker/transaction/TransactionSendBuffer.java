@@ -35,6 +35,10 @@ public final class TransactionSendBuffer {
     private long fanOutBytes;
 
     private int sendCount;
+
+    /** The lowest number that the published sends may have. */
+    private long firstNumber;
+
     private ErrorCode failure;
     private String failureText = "";
 
@@ -188,6 +192,7 @@ public final class TransactionSendBuffer {
 
     /** Publishes the sends, within a record group that the caller ends. */
     public void publish(SendingConnectionIdentity sender) {
+        firstNumber = space.publisher().lastNumber() + 1;
         List<StoredMessage> messages = new StoredSends();
         int start = 0;
         for (int end = 1; end <= slots.size(); end++) {
@@ -200,6 +205,11 @@ public final class TransactionSendBuffer {
             new LargeTransactionCommit(space, large, sender).run();
             large = null;
         }
+    }
+
+    /** Called when the commit record has ended the group of {@link #publish}. */
+    public void onCommitRecorded() {
+        space.publisher().withholdUnjournaled(firstNumber, targets);
     }
 
     /** The in-memory sends. An element is valid until the next is read. */

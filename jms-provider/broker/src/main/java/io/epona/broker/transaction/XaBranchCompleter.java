@@ -17,9 +17,9 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Queue;
 import javax.transaction.xa.XAException;
 
 /**
@@ -228,19 +228,22 @@ public final class XaBranchCompleter {
     /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
     private void apply(XaBranch branch, BranchOutcome outcome) {
         // Route first: recreating a force-deleted destination writes a record group of its own.
-        Queue<SendDestination> targets = new ArrayDeque<>();
+        List<SendDestination> targets = new ArrayList<>();
         branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
         List<LargeTransactionCommit> larges = branch.work().spilledSends().stream()
                 .map(large -> new LargeTransactionCommit(space, large.transaction(), large.sender()))
                 .toList();
+        long firstNumber = space.publisher().lastNumber() + 1;
+        Iterator<SendDestination> each = targets.iterator();
         branch.work()
-                .forEachSent((message, send) ->
-                        space.publisher().publish(targets.remove(), message, send.sender(), null, false));
+                .forEachSent(
+                        (message, send) -> space.publisher().publish(each.next(), message, send.sender(), null, false));
         larges.forEach(LargeTransactionCommit::run);
         branch.work().spilledSends().clear();
         branch.work().consumed().forEach(this::remove);
         branch.work().clear();
         complete(branch, outcome);
+        space.publisher().withholdUnjournaled(firstNumber, targets);
     }
 
     private void remove(MessageQueue queue, XaLockedMessages messages) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What an XA rollback requeues, before and after it is durable. */
-class BranchRollbackTest {
+/** The messages that a rollback or a commit releases are delivered only once it is durable. */
+class DurableOutcomeTest {
     /** With this source of randomness the disk syncs only on the test's request. */
     private static final class Never extends Random {
         private static final long serialVersionUID = 1;
@@ -36,6 +36,27 @@ class BranchRollbackTest {
             count += wire.read().template() == DeliveryDecoder.TEMPLATE_ID ? 1 : 0;
         }
         return count;
+    }
+
+    @Test
+    void shouldDeliverANonPersistentMessageOnceItsTransactionIsDurable() throws Exception {
+        broker.start();
+        SimulatedSocket socket = new SimulatedSocket(broker);
+        socket.connect();
+        WireClient wire = socket.client();
+        wire.hello(Protocol.VERSION, 1, false, "", 10_000).openSession(1, 1).openQueueConsumer(1, 1, "orders");
+        wire.credit(1, 10).send(1, 1, true, "other", "x");
+        wire.send(1, 2, true, WireClient.nonPersistentMessage("orders", "x"));
+        deliveries(socket, wire);
+        broker.sync();
+
+        wire.commit(1, 1, 2);
+
+        assertEquals(0, deliveries(socket, wire), "the commit is not durable");
+        // The flush waits a moment for other commits.
+        broker.pass(1);
+        broker.sync();
+        assertEquals(1, deliveries(socket, wire));
     }
 
     @Test
