@@ -190,8 +190,9 @@ public final class SimulatedBroker {
         diskStalledUntilNs = scheduler.nowNs() + durationNs;
     }
 
+    /** The disk does not fill while accepted messages exceed its reserve: that is a failed write, which stops the broker. */
     public void setDiskFull(boolean isFull) {
-        store().setFull(isFull);
+        store().setFull(isFull && store().isBacklogWithinReserve());
     }
 
     public void changeUsers(Users newUsers) {
