@@ -203,12 +203,21 @@ public final class SentMessageRouter {
         // A subscription that is catching up reads its messages from the journal, even if the retention has ended.
         boolean isRetained = target.isRetained() || target.hasCatchUpSubscription();
         if (!isRetained && !target.isQueue() && target.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
-            read(message);
-            if (encoded.isPersistent()) {
-                gaps.onNotJournaled(target, takeNumber(), endsGroup);
-            }
+            noteGap(target, message, origin, endsGroup);
         }
         return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
+    }
+
+    /**
+     * A sender takes the last record of its send for the one that has its sequence, and lets compaction drop the earlier
+     * ones. So the record of a gap must not be the last.
+     */
+    private void noteGap(SendDestination topic, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
+        read(message);
+        boolean isRecorded = encoded.isPersistent() && gaps.onNotJournaled(topic, takeNumber(), endsGroup);
+        if (isRecorded && origin != null && !origin.equals(NO_ORIGIN)) {
+            effects.producerAdvanced(origin.producerId(), origin.sequence(), endsGroup);
+        }
     }
 
     /**

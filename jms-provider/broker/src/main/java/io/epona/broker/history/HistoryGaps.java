@@ -56,14 +56,16 @@ public final class HistoryGaps {
      * Notes that a persistent message to a topic is not journaled.
      *
      * @param endsGroup false within a transaction
+     * @return whether a record was written
      */
-    public void onNotJournaled(SendDestination topic, long number, boolean endsGroup) {
+    public boolean onNotJournaled(SendDestination topic, long number, boolean endsGroup) {
         long producer = producerOf(false, topic.name());
         if (isOpen(producer)) {
             producers.advance(producer, 2 * number);
-        } else {
-            record(producer, 2 * number, endsGroup);
+            return false;
         }
+        record(producer, 2 * number, endsGroup);
+        return true;
     }
 
     /** Notes that all further messages of a topic are journaled. */
