@@ -20,6 +20,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -170,6 +171,24 @@ class ConsoleRoutesTest {
             try (JMSConsumer late = context.createSharedDurableConsumer(context.createTopic("news"), "late")) {
                 assertEquals(NASTY, late.receiveBody(String.class, 10_000));
             }
+        }
+    }
+
+    @Test
+    void shouldSayFromWhenASearchIsComplete() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null)
+                        .onDisk(directory.resolve("data"))
+                        .start();
+                JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
+            context.createProducer().send(context.createTopic("news"), "not journaled");
+            String find = "/api/messages/find?destination=topic://news";
+
+            Number completeFromMs = (Number) ask(rig, "GET", find).get("completeFromMs");
+
+            Instant complete = Instant.ofEpochMilli(completeFromMs.longValue());
+            assertEquals(
+                    Set.of("total", "rows"),
+                    ask(rig, "GET", find + "&from=" + complete).keySet());
         }
     }
 
