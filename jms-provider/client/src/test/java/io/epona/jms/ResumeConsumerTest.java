@@ -10,7 +10,6 @@ import io.epona.protocol.wire.AcknowledgeDecoder;
 import io.epona.protocol.wire.CommitDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
 import jakarta.jms.Connection;
-import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -211,27 +210,6 @@ class ResumeConsumerTest {
                         "Send session=1 transacted=1 sequence=2",
                         "Commit session=1 sequence=1 sendCount=2 ranges=1:1-1"),
                 broker.starting("Send", "Commit"));
-    }
-
-    @Test
-    void shouldNotReplayNonPersistentSendsThatAnEarlierRunMayHaveCommitted() throws Exception {
-        session = connection.createSession(Session.SESSION_TRANSACTED);
-        MessageProducer producer = session.createProducer(ORDERS);
-        producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
-        producer.send(session.createTextMessage("1"));
-        broker.ignore(CommitDecoder.TEMPLATE_ID);
-        CompletableFuture<Object> commit = Await.start(() -> {
-            session.commit();
-            return null;
-        });
-        broker.awaitCount("Commit", 1);
-        broker.answer(CommitDecoder.TEMPLATE_ID);
-        broker.runId = 2;
-
-        broker.cut();
-
-        assertNull(Await.result(commit));
-        assertEquals(List.of("Commit session=1 sequence=1 sendCount=0 ranges="), broker.starting("Send", "Commit"));
     }
 
     @Test

@@ -232,32 +232,18 @@ public final class UnconfirmedSendLog {
         rejections.put(commit.settledBy(), TAKEN_BY_OTHERS);
     }
 
-    /**
-     * Gives up the sends up to this sequence that may have been delivered without leaving a record: a non-persistent message
-     * becomes an empty commit, and a transaction that has sent no persistent message keeps only its acknowledgements.
-     */
+    /** Replaces each non-persistent message outside a transaction, up to this sequence, with an empty commit. */
     void voidNonPersistentTo(long last) {
-        List<UnconfirmedSendOrCommit> all = List.copyOf(unsettled);
-        Set<Long> kept = new HashSet<>();
-        Set<Long> voided = new HashSet<>();
-        for (UnconfirmedSendOrCommit sent : all) {
-            if (sent instanceof UnconfirmedSendOrCommit.Message message && sent.settledBy() <= last) {
-                (message.piece().bytes().isPersistent() ? kept : voided).add(sent.settledBy());
+        for (int left = unsettled.size(); left > 0; left--) {
+            UnconfirmedSendOrCommit sent = unsettled.remove();
+            if (sent instanceof UnconfirmedSendOrCommit.Message message
+                    && !message.isTransacted()
+                    && message.sequence() <= last
+                    && !message.piece().bytes().isPersistent()) {
+                release(sent);
+                sent = new UnconfirmedSendOrCommit.Commit(message.sequence(), 0, List.of());
             }
-        }
-        voided.removeAll(kept);
-        unsettled.clear();
-        for (UnconfirmedSendOrCommit sent : all) {
-            if (!voided.contains(sent.settledBy())) {
-                unsettled.add(sent);
-            } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
-                unsettled.add(new UnconfirmedSendOrCommit.Commit(commit.settledBy(), 0, commit.ranges()));
-            } else if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-                release(message);
-                if (!message.isTransacted()) {
-                    unsettled.add(new UnconfirmedSendOrCommit.Commit(message.sequence(), 0, List.of()));
-                }
-            }
+            unsettled.add(sent);
         }
     }
 
