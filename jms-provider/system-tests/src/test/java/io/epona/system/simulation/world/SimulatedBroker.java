@@ -190,9 +190,8 @@ public final class SimulatedBroker {
         diskStalledUntilNs = scheduler.nowNs() + durationNs;
     }
 
-    /** The disk does not fill while accepted messages exceed its reserve: that is a failed write, which stops the broker. */
     public void setDiskFull(boolean isFull) {
-        store().setFull(isFull && store().isBacklogWithinReserve());
+        store().setFull(isFull);
     }
 
     public void changeUsers(Users newUsers) {
