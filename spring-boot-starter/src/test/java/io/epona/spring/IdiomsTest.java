@@ -24,7 +24,7 @@ import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 
-/** What applications that come from ActiveMQ do under Spring Boot. */
+/** ActiveMQ idioms under Spring Boot. */
 @Tag("slow")
 class IdiomsTest {
     private static DefaultMessageListenerContainer container(ApplicationContext context, String id) {

@@ -11,7 +11,7 @@ public enum UriText {
     COMPRESSION("compression", "`lz4` [compresses](#compression) the bodies of sent messages, `none` does not"),
     /** The connection name that administrators see. */
     CONNECTION_NAME("connectionName", "name shown by `epona connections list`"),
-    /** What to do about other brokers' destination syntax and special properties. */
+    /** The handling of other brokers' destination syntax and special properties. */
     FOREIGN_SYNTAX(
             "foreignSyntax",
             "`warn` (if unset), `reject` or `allow` [other brokers' destination syntax and special properties](foreign-syntax.md)"),

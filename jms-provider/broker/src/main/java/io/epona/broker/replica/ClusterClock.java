@@ -61,7 +61,7 @@ final class ClusterClock implements EpochClock {
         return Math.abs(medianMs - ownMs) <= PeerClocks.TOLERANCE_MS ? ownMs : medianMs;
     }
 
-    /** What the former leader's clock would show now, right or wrong; 0 if there was none. */
+    /** The former leader's current time, extrapolated and possibly wrong; 0 if there was none. */
     long formerLeaderMs() {
         FormerLeader leader = former;
         return leader == null ? 0 : leader.originMs() + monotonicMs();

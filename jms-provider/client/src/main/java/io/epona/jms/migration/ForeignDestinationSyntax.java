@@ -3,7 +3,7 @@ package io.epona.jms.migration;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.protocol.Wildcards;
 
-/** What a destination name means in ActiveMQ Classic, Artemis or IBM MQ, and what replaces it in Epona. */
+/** Detects the destination syntax of ActiveMQ Classic, Artemis and IBM MQ, and names its replacement in Epona. */
 enum ForeignDestinationSyntax {
     URI("a destination URI", "pass the bare name to createQueue or createTopic"),
     OPTIONS("destination options", "set them in the connection URI, or as properties of the destination"),

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Replay messages from the history of a queue or topic, consumed or not, and print the count.",
-            "Replayed messages have the property JMS_Epona_Replayed, are available at once, and do not expire.",
+            "Replayed messages have the property JMS_Epona_Replayed, keep their due time, and do not expire.",
             "The destination property retentionMs determines how much history is available.",
             "If the replay is interrupted, run the same command again to resume it."
         },

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the console shows and offers to users with different permissions. Its pictures are in {@code target/console}. */
+/** The console's pages and actions for users with different permissions. Screenshots are in {@code target/console}. */
 @Tag("slow")
 class ConsoleAccessBrowserTest {
     private static final String ORDERS = "#/destination/queue%3A%2F%2Forders";
