@@ -9,6 +9,7 @@ import io.epona.protocol.wire.DeliveryDecoder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The messages that a rollback or a commit releases are delivered only once it is durable. */
@@ -24,9 +25,18 @@ class DurableOutcomeTest {
     }
 
     private final SimulatedBroker broker = new SimulatedBroker(new Never());
+    private final SimulatedSocket socket = new SimulatedSocket(broker);
+    private final WireClient wire = socket.client();
+
+    @BeforeEach
+    void openConsumer() throws Exception {
+        broker.start();
+        socket.connect();
+        wire.hello(Protocol.VERSION, 1, false, "", 10_000).openSession(1, 1).openQueueConsumer(1, 1, "orders");
+    }
 
     /** Passes the client's frames to the broker and returns the number of resulting deliveries. */
-    private int deliveries(SimulatedSocket socket, WireClient wire) throws IOException {
+    private int deliveries() throws IOException {
         while (socket.carry()) {
             // Continue with the next frame.
         }
@@ -40,49 +50,39 @@ class DurableOutcomeTest {
 
     @Test
     void shouldDeliverANonPersistentMessageOnceItsTransactionIsDurable() throws Exception {
-        broker.start();
-        SimulatedSocket socket = new SimulatedSocket(broker);
-        socket.connect();
-        WireClient wire = socket.client();
-        wire.hello(Protocol.VERSION, 1, false, "", 10_000).openSession(1, 1).openQueueConsumer(1, 1, "orders");
         wire.credit(1, 10).send(1, 1, true, "other", "x");
         wire.send(1, 2, true, WireClient.nonPersistentMessage("orders", "x"));
-        deliveries(socket, wire);
+        deliveries();
         broker.sync();
 
         wire.commit(1, 1, 2);
 
-        assertEquals(0, deliveries(socket, wire), "the commit is not durable");
+        assertEquals(0, deliveries(), "the commit is not durable");
         // The flush waits a moment for other commits.
         broker.pass(1);
         broker.sync();
-        assertEquals(1, deliveries(socket, wire));
+        assertEquals(1, deliveries());
     }
 
     @Test
     void shouldRedeliverMessagesOfAPreparedBranchOnceItsRollbackIsDurable() throws Exception {
-        broker.start();
-        SimulatedSocket socket = new SimulatedSocket(broker);
-        socket.connect();
-        WireClient wire = socket.client();
-        wire.hello(Protocol.VERSION, 1, false, "", 10_000).openSession(1, 1).openQueueConsumer(1, 1, "orders");
         wire.send(1, 1, false, "orders", "x").credit(1, 10);
-        deliveries(socket, wire);
+        deliveries();
         broker.sync();
-        assertEquals(1, deliveries(socket, wire));
+        assertEquals(1, deliveries());
         SimulatedBranch branch = new SimulatedBranch(1, 1);
         branch.writeStart(wire, 1, BranchStart.BEGIN);
         branch.writeEnd(wire, 1, false, List.of(1L));
         branch.ask(Phase.PREPARING);
         branch.writeComplete(wire, 1, 2);
-        deliveries(socket, wire);
+        deliveries();
         broker.sync();
 
         branch.ask(Phase.ROLLING_BACK);
         branch.writeComplete(wire, 1, 3);
 
-        assertEquals(0, deliveries(socket, wire), "the rollback is not durable");
+        assertEquals(0, deliveries(), "the rollback is not durable");
         broker.sync();
-        assertEquals(1, deliveries(socket, wire));
+        assertEquals(1, deliveries());
     }
 }
