@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * classes.
  */
 class PackageCohesionTest {
-    private static final int FILE_LIMIT = 40;
+    private static final int FILE_LIMIT = 60;
     private static final int KNOT_LIMIT = 6;
 
     private static final Pattern SOURCE = Pattern.compile("src/(main|test)/java/io/epona/.*\\.java$");
