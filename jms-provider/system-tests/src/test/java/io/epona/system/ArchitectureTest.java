@@ -7,22 +7,16 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -52,8 +46,6 @@ class ArchitectureTest {
             + ")(\\$.*)?";
 
     private static final Path ROOT = Path.of("../..");
-    private static final String INFO = "package-info.java";
-    private static final Pattern ROW_OF_MAP = Pattern.compile("(?m)^\\| `(io\\.epona[a-z.]*)` \\|");
 
     private static JavaClasses epona;
 
@@ -120,37 +112,11 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldListEachPackageInTheContributorMap() throws IOException {
-        Set<String> packages = new TreeSet<>();
-        for (Path sources : sources()) {
-            try (Stream<Path> files = Files.find(sources, Integer.MAX_VALUE, (file, about) -> file.endsWith(INFO))) {
-                files.map(file -> sources.relativize(file.getParent()).toString())
-                        .forEach(name -> packages.add(name.replace(File.separatorChar, '.')));
-            }
-        }
-
-        Set<String> onMap = ROW_OF_MAP
-                .matcher(Files.readString(ROOT.resolve("CONTRIBUTING.md")))
-                .results()
-                .map(row -> row.group(1))
-                .collect(Collectors.toCollection(TreeSet::new));
-
-        assertEquals(String.join("\n", packages), String.join("\n", onMap));
-    }
-
-    @Test
     void shouldGuardTheTestsOfEveryModule() throws IOException {
         for (Path module : modulesWith("src/test/java")) {
             String pom = Files.readString(module.resolve("pom.xml"));
             assertTrue(pom.contains("<artifactId>epona-test-support</artifactId>"), "module=" + module);
         }
-    }
-
-    /** The source roots of the modules. */
-    private static List<Path> sources() throws IOException {
-        return modulesWith("src/main/java").stream()
-                .map(module -> module.resolve("src/main/java"))
-                .toList();
     }
 
     /** The projects in {@code examples} are not modules of this build. */

@@ -3,5 +3,7 @@
  *
  * <p>The server pools {@link io.epona.ra.outbound.EponaManagedConnection}s and enlists them in transactions. An application's
  * session holds a {@link io.epona.ra.outbound.Lease} on one, and takes a new lease when it is used in another transaction.
+ *
+ * <p>Start with {@code PooledSessionBinding} and {@code PhysicalConnection}.
  */
 package io.epona.ra.outbound;

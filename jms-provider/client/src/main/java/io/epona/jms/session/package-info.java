@@ -1,5 +1,7 @@
 /**
  * What all components of a session share: its lock, its phase on the current link, the frame writer and the pending
  * requests. Not public API.
+ *
+ * <p>Start with {@link io.epona.jms.session.ClientSessionLock}.
  */
 package io.epona.jms.session;

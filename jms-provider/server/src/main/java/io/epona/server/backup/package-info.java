@@ -1,2 +1,6 @@
-/** {@code epona backup} and {@code epona restore}. */
+/**
+ * {@code epona backup} and {@code epona restore}.
+ *
+ * <p>Start with {@link io.epona.server.backup.BackupCommand}.
+ */
 package io.epona.server.backup;

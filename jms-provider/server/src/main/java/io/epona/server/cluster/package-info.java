@@ -1,2 +1,6 @@
-/** The command {@code epona cluster}. */
+/**
+ * The command {@code epona cluster}.
+ *
+ * <p>Start with {@code ClusterStatusCommand}.
+ */
 package io.epona.server.cluster;

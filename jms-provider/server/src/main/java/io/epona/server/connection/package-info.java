@@ -1,2 +1,6 @@
-/** The commands {@code epona connections} and {@code epona consumers}. */
+/**
+ * The commands {@code epona connections} and {@code epona consumers}.
+ *
+ * <p>Start with {@link io.epona.server.connection.CliReportPrinter}.
+ */
 package io.epona.server.connection;

@@ -1,2 +1,6 @@
-/** {@code epona tx}: lists XA branches, and resolves in-doubt ones. */
+/**
+ * {@code epona tx}: lists XA branches, and resolves in-doubt ones.
+ *
+ * <p>Start with {@link io.epona.server.transaction.TxCommand}.
+ */
 package io.epona.server.transaction;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a run does, from system properties that CONTRIBUTING.md lists.
+ * What a run does, from system properties that docs/internals/testing.md lists.
  *
  * @param seed from which the rounds take theirs, see {@link FaultModelRun#nextSeed}
  * @param minutes for which new rounds are started; 0: one round
