@@ -41,8 +41,7 @@ class RollingUpgradeSystemTest {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void shouldUpgradeUnderLoadAndRejectADowngradeAfterwards() throws Exception {
-        assumeFalse(
-                RELEASE.isEmpty(), "needs a build of commit 7c3f67c2 in -Depona.release, see docs/internals/testing.md");
+        assumeFalse(RELEASE.isEmpty(), "needs a build of 7c3f67c2 in -Depona.release, see docs/internals/testing.md");
         List<Path> jars = releasedJars();
         oldRelease = List.of(
                 "-XX:TieredStopAtLevel=1",
