@@ -1,6 +1,5 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.link.AdminRequestSender;
 import jakarta.jms.JMSException;
 import java.time.Instant;
 import java.util.Map;
@@ -13,13 +12,11 @@ import java.util.function.LongConsumer;
 public final class DelayedMessages {
     private static final long CANCELLED = -1;
 
-    private final EponaAdmin admin;
-    private final AdminRequestSender administration;
+    private final AdminRequests requests;
     private final String queue;
 
-    DelayedMessages(EponaAdmin admin, AdminRequestSender administration, String queue) {
-        this.admin = admin;
-        this.administration = administration;
+    DelayedMessages(AdminRequests requests, String queue) {
+        this.requests = requests;
         this.queue = queue;
     }
 
@@ -28,7 +25,7 @@ public final class DelayedMessages {
      * other columns that the manual lists.
      */
     public void forEach(Consumer<Map<String, Object>> consumer) throws JMSException {
-        admin.forEachRow("delayedMessages", "queue://" + queue, consumer);
+        requests.report("delayedMessages", "queue://" + queue, consumer);
     }
 
     /**
@@ -41,17 +38,11 @@ public final class DelayedMessages {
      */
     public MessagesHandled reschedule(String selector, Instant due, long limit, LongConsumer progress)
             throws JMSException {
-        return handle(selector, due == null ? 0 : Math.max(1, due.toEpochMilli()), limit, progress);
+        return requests.reschedule(queue, selector, due == null ? 0 : Math.max(1, due.toEpochMilli()), limit, progress);
     }
 
     /** Removes delayed messages; the parameters are those of {@link #reschedule}. */
     public MessagesHandled cancel(String selector, long limit, LongConsumer progress) throws JMSException {
-        return handle(selector, CANCELLED, limit, progress);
-    }
-
-    private MessagesHandled handle(String selector, long dueMs, long limit, LongConsumer progress) throws JMSException {
-        AdminRequestSender.QueueSelection selection = new AdminRequestSender.QueueSelection(queue, selector);
-        return AdminRequestPager.runInBatches(
-                (place, count) -> administration.reschedule(selection, dueMs, place, count), limit, progress);
+        return requests.reschedule(queue, selector, CANCELLED, limit, progress);
     }
 }

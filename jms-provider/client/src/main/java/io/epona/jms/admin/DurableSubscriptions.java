@@ -1,6 +1,5 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.ClientSession;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
@@ -19,11 +18,11 @@ import java.util.function.LongConsumer;
  * these throws with code {@code EPONA-3002} if there is no such subscription.
  */
 public final class DurableSubscriptions {
-    private final EponaAdmin admin;
+    private final AdminRequests requests;
     private final ClientSession session;
 
-    DurableSubscriptions(EponaAdmin admin, ClientSession session) {
-        this.admin = admin;
+    DurableSubscriptions(AdminRequests requests, ClientSession session) {
+        this.requests = requests;
         this.session = session;
     }
 
@@ -34,7 +33,7 @@ public final class DurableSubscriptions {
      * @throws jakarta.jms.InvalidDestinationException if there is no such topic
      */
     public void forEach(String topic, Consumer<DurableSubscriptionInfo> consumer) throws JMSException {
-        admin.forEachRow("subscriptions", topic.isEmpty() ? "" : "topic://" + topic, row -> consumer.accept(info(row)));
+        requests.report("subscriptions", topic.isEmpty() ? "" : "topic://" + topic, row -> consumer.accept(info(row)));
     }
 
     /** Returns the subscriptions of {@link #forEach}. */
@@ -47,7 +46,7 @@ public final class DurableSubscriptions {
     /** Returns one subscription, or null if there is none. The permission to receive from its topic is enough. */
     public DurableSubscriptionInfo find(String clientId, String name) throws JMSException {
         List<DurableSubscriptionInfo> found = new ArrayList<>();
-        admin.forEachRow("subscription", clientId + '\n' + name, row -> found.add(info(row)));
+        requests.report("subscription", clientId + '\n' + name, row -> found.add(info(row)));
         return found.isEmpty() ? null : found.get(0);
     }
 
@@ -78,7 +77,7 @@ public final class DurableSubscriptions {
      *     that fails
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
-        admin.requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
+        requests.requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
         return new SubscriptionMessageEnumeration(
                 session.browsing(), session.browsing().subscriptionSnapshot(clientId, name, selector));
     }
@@ -96,11 +95,7 @@ public final class DurableSubscriptions {
      */
     public MessagesHandled purge(String clientId, String name, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        admin.requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
-        AdminRequestSender.SubscriptionSelection selection = new AdminRequestSender.SubscriptionSelection(
-                clientId, name, selector, selector.isEmpty() && limit == EponaAdmin.NO_LIMIT);
-        return AdminRequestPager.runInBatches(
-                (place, count) -> session.administration().purgeSubscription(selection, place, count), limit, progress);
+        return requests.purgeSubscription(clientId, name, selector, limit, progress);
     }
 
     /**
@@ -112,7 +107,6 @@ public final class DurableSubscriptions {
      *     it has messages and is not forced
      */
     public long delete(String clientId, String name, boolean isForced) throws JMSException {
-        admin.requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
-        return session.administration().deleteSubscription(clientId, name, isForced);
+        return requests.deleteSubscription(clientId, name, isForced);
     }
 }

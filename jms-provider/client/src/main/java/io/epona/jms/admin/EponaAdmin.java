@@ -1,9 +1,6 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.destination.EponaDestination;
-import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender;
-import io.epona.jms.link.AdminRequestSender.QueueSelection;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.Credentials;
@@ -11,7 +8,6 @@ import io.epona.jms.link.ResumableConnection;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.Beginning;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -20,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -35,16 +30,14 @@ public final class EponaAdmin implements AutoCloseable {
     /** The limit that selects all matching messages. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    private static final int PAGE_ROWS = 500;
-
     private final ResumableConnection link;
     private final ClientSession session;
-    private final AdminRequestSender administration;
+    private final AdminRequests requests;
 
     private EponaAdmin(ResumableConnection link, ClientSession session) {
         this.link = link;
         this.session = session;
-        this.administration = session.administration();
+        this.requests = new AdminRequests(link, session.administration());
     }
 
     /** Connects anonymously. */
@@ -91,9 +84,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @param pattern a name pattern, with {@code *} for one word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
-        AdminRequestPager.forEachRow(
-                after -> administration.listDestinations(DestinationKind.NONE, after, PAGE_ROWS, pattern),
-                row -> consumer.accept(info(row)));
+        requests.listDestinations(DestinationKind.NONE, pattern, row -> consumer.accept(info(row)));
     }
 
     /** Returns all queues and topics that match a pattern, in the order of {@link #forEachDestination}. */
@@ -113,22 +104,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5001} if there is no such report
      */
     public void forEachRow(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
-        requireVersion(Protocol.REPORT_VERSION);
-        AdminRequestSender.ReportPage page = administration.inspect(report, about, 0, PAGE_ROWS);
-        page.rows().forEach(consumer);
-        while (!page.isComplete()) {
-            page = administration.inspect(report, about, page.next(), PAGE_ROWS);
-            page.rows().forEach(consumer);
-        }
-    }
-
-    void requireVersion(int version) throws JMSException {
-        if (link.protocolVersion() < version) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for this operation: protocolVersion=" + link.protocolVersion() + " wanted="
-                            + version);
-        }
+        requests.report(report, about, consumer);
     }
 
     /**
@@ -139,8 +115,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5002} if there is no such connection
      */
     public void closeConnection(String connection) throws JMSException {
-        requireVersion(Protocol.REPORT_VERSION);
-        administration.closeConnection(connection);
+        requests.closeConnection(connection);
     }
 
     /** The queue of this name, null if there is none. */
@@ -156,7 +131,7 @@ public final class EponaAdmin implements AutoCloseable {
     /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        AdminRequestPager.forEachRow(after -> administration.listDestinations(kind, after, PAGE_ROWS, name), row -> {
+        requests.listDestinations(kind, name, row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }
@@ -185,22 +160,21 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public List<SubscriptionInfo> subscriptions(String topic) throws JMSException {
         List<SubscriptionInfo> infos = new ArrayList<>();
-        Function<AdminRequestSender.ListingRow, SubscriptionInfo> toInfo = row -> new SubscriptionInfo(
-                row.clientId(),
-                row.name(),
-                row.counts().messages(),
-                row.counts().inFlight(),
-                row.counts().bytes(),
-                row.counts().consumers());
-        AdminRequestPager.forEachRow(
-                after -> administration.listSubscriptions(topic, after, PAGE_ROWS),
-                row -> infos.add(toInfo.apply(row)));
+        requests.listSubscriptions(
+                topic,
+                row -> infos.add(new SubscriptionInfo(
+                        row.clientId(),
+                        row.name(),
+                        row.counts().messages(),
+                        row.counts().inFlight(),
+                        row.counts().bytes(),
+                        row.counts().consumers())));
         return infos;
     }
 
     /** Gives access to the durable subscriptions of all topics, to list, browse, purge or delete them. */
     public DurableSubscriptions durableSubscriptions() {
-        return new DurableSubscriptions(this, session);
+        return new DurableSubscriptions(requests, session);
     }
 
     /**
@@ -210,12 +184,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if a file is invalid; then nothing changes
      */
     public void reload() throws JMSException {
-        if (link.protocolVersion() < Protocol.RELOAD_VERSION) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to reload, restart it instead: protocolVersion=" + link.protocolVersion());
-        }
-        administration.reload();
+        requests.reload();
     }
 
     /**
@@ -227,18 +196,17 @@ public final class EponaAdmin implements AutoCloseable {
      *     clustered
      */
     public void stepDown(long term) throws JMSException {
-        requireVersion(Protocol.STEP_DOWN_VERSION);
-        administration.stepDown(term);
+        requests.stepDown(term);
     }
 
     /** Creates a queue, unless it exists. */
     public void createQueue(String name) throws JMSException {
-        administration.create(DestinationKind.QUEUE, name);
+        requests.create(DestinationKind.QUEUE, name);
     }
 
     /** Creates a topic, unless it exists. */
     public void createTopic(String name) throws JMSException {
-        administration.create(DestinationKind.TOPIC, name);
+        requests.create(DestinationKind.TOPIC, name);
     }
 
     /**
@@ -252,13 +220,13 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public void setQueueProperties(String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        administration.setProperties(DestinationKind.QUEUE, name, isToBeCreated, new HashMap<>(changes));
+        requests.setProperties(DestinationKind.QUEUE, name, isToBeCreated, changes);
     }
 
     /** Like {@link #setQueueProperties}, for a topic. Its subscriptions inherit the properties. */
     public void setTopicProperties(String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        administration.setProperties(DestinationKind.TOPIC, name, isToBeCreated, new HashMap<>(changes));
+        requests.setProperties(DestinationKind.TOPIC, name, isToBeCreated, changes);
     }
 
     /**
@@ -305,10 +273,9 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public long deleteQueue(String name, boolean isForced) throws JMSException {
         // Purge in batches first, so that a long queue does not stall the broker.
-        long purged = isForced
-                ? purge(selection(name, ""), true, NO_LIMIT, count -> {}).count()
-                : 0;
-        return purged + administration.delete(DestinationKind.QUEUE, name, isForced);
+        long purged =
+                isForced ? requests.purge(name, "", true, NO_LIMIT, count -> {}).count() : 0;
+        return purged + requests.delete(DestinationKind.QUEUE, name, isForced);
     }
 
     /**
@@ -320,7 +287,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-2007} if it does not exist, {@code EPONA-2005} if it is in use
      */
     public long deleteTopic(String name, boolean isForced) throws JMSException {
-        return administration.delete(DestinationKind.TOPIC, name, isForced);
+        return requests.delete(DestinationKind.TOPIC, name, isForced);
     }
 
     /**
@@ -333,13 +300,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @return the number removed, and the number skipped because they are in flight
      */
     public MessagesHandled purge(String queue, String selector, long limit, LongConsumer progress) throws JMSException {
-        return purge(selection(queue, selector), false, limit, progress);
-    }
-
-    private MessagesHandled purge(QueueSelection selection, boolean isForced, long limit, LongConsumer progress)
-            throws JMSException {
-        return AdminRequestPager.runInBatches(
-                (place, count) -> administration.purge(selection, place, count, isForced), limit, progress);
+        return requests.purge(queue, selector, false, limit, progress);
     }
 
     /**
@@ -354,14 +315,7 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        QueueSelection selection = selection(queue, selector);
-        Objects.requireNonNull(target, "target");
-        return AdminRequestPager.runInBatches(
-                (place, count) -> administration.move(selection, target, place, count), limit, progress);
-    }
-
-    private static QueueSelection selection(String queue, String selector) {
-        return new QueueSelection(Objects.requireNonNull(queue, "queue"), Objects.requireNonNull(selector, "selector"));
+        return requests.move(queue, target, selector, limit, progress);
     }
 
     /**
@@ -408,10 +362,9 @@ public final class EponaAdmin implements AutoCloseable {
      *     again
      */
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
-        requireVersion(Protocol.REPLAY_VERSION);
+        requests.requireVersion(Protocol.REPLAY_VERSION);
         Objects.requireNonNull(name, "name");
-        return new NamedReplay(
-                administration, link.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
+        return new NamedReplay(requests, link.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
     }
 
     /**
@@ -426,14 +379,13 @@ public final class EponaAdmin implements AutoCloseable {
      *     subscription is in use, {@code EPONA-3002} if it does not exist
      */
     public void seek(String clientId, String subscription, String point) throws JMSException {
-        requireVersion(Protocol.START_POSITION_VERSION);
-        administration.seek(clientId, subscription, Beginning.parse(point));
+        requests.seek(clientId, subscription, point);
     }
 
     /** Gives access to the delayed messages of a queue, to list, reschedule or cancel them. */
     public DelayedMessages delayed(String queue) throws JMSException {
-        requireVersion(Protocol.START_POSITION_VERSION);
-        return new DelayedMessages(this, administration, queue);
+        requests.requireVersion(Protocol.START_POSITION_VERSION);
+        return new DelayedMessages(requests, queue);
     }
 
     /**
@@ -443,20 +395,7 @@ public final class EponaAdmin implements AutoCloseable {
      *     is taken
      */
     public void createSchedule(Schedule schedule) throws JMSException {
-        requireVersion(Protocol.START_POSITION_VERSION);
-        EponaDestination destination;
-        try {
-            destination = EponaDestination.parse(schedule.destination());
-        } catch (IllegalArgumentException e) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
-        }
-        administration.createSchedule(
-                destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC,
-                destination.name(),
-                new AdminRequestSender.ScheduleTiming(
-                        schedule.name(), schedule.cron(), schedule.zone().getId()),
-                schedule.body(),
-                schedule.properties());
+        requests.createSchedule(schedule);
     }
 
     /**
@@ -465,8 +404,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if there is no such schedule
      */
     public void deleteSchedule(String name) throws JMSException {
-        requireVersion(Protocol.START_POSITION_VERSION);
-        administration.deleteSchedule(name);
+        requests.deleteSchedule(name);
     }
 
     /** Closes the connection. */

@@ -1,10 +1,9 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
-import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /**
@@ -13,8 +12,9 @@ import java.util.function.LongConsumer;
  * EponaAdmin}.
  */
 public final class NamedReplay {
-    private final AdminRequestSender administration;
-    private final AdminRequestSender.ReplayRange past;
+    private final AdminRequests requests;
+    private final String name;
+    private final Replay replay;
 
     /**
      * The result of {@link NamedReplay#begin}.
@@ -24,16 +24,10 @@ public final class NamedReplay {
      */
     public record Start(long number, boolean isResumed) {}
 
-    NamedReplay(AdminRequestSender administration, String name, Replay replay) {
-        this.administration = administration;
-        past = new AdminRequestSender.ReplayRange(
-                replay.isOfQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC,
-                replay.source(),
-                replay.from().toEpochMilli(),
-                replay.to() == null ? 0 : replay.to().toEpochMilli(),
-                replay.selector(),
-                replay.target(),
-                name);
+    NamedReplay(AdminRequests requests, String name, Replay replay) {
+        this.requests = requests;
+        this.name = name;
+        this.replay = Objects.requireNonNull(replay, "replay");
     }
 
     /**
@@ -42,8 +36,8 @@ public final class NamedReplay {
      * @throws JMSException for the same reasons as {@link EponaAdmin#replay}
      */
     public Start begin() throws JMSException {
-        BulkStepResult handled = administration.replay(past, QueueCursor.START);
-        return new Start(handled.place().lastMessage(), handled.count() != 0);
+        BulkStepResult handled = requests.replay(replay, name, QueueCursor.START, false);
+        return new Start(handled.cursor().lastMessage(), handled.count() != 0);
     }
 
     /**
@@ -55,12 +49,12 @@ public final class NamedReplay {
      */
     public long finish(long number, LongConsumer progress) throws JMSException {
         long count = 0;
-        QueueCursor place = new QueueCursor(number, 0, 0);
+        QueueCursor cursor = new QueueCursor(number, 0, 0);
         boolean isComplete = false;
         while (!isComplete) {
-            BulkStepResult handled = administration.replay(past, place);
+            BulkStepResult handled = requests.replay(replay, name, cursor, false);
             count += handled.count();
-            place = handled.place();
+            cursor = handled.cursor();
             isComplete = handled.isComplete();
             progress.accept(count);
         }
@@ -76,8 +70,8 @@ public final class NamedReplay {
     }
 
     private void forget(long number) throws JMSException {
-        if (!past.name().isEmpty()) {
-            administration.forgetReplay(past, number);
+        if (!name.isEmpty()) {
+            requests.replay(replay, name, new QueueCursor(number, 0, 0), true);
         }
     }
 }

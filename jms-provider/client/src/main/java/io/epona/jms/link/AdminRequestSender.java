@@ -15,18 +15,27 @@ import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DestinationsListedDecoder;
 import io.epona.protocol.wire.InspectedDecoder;
+import io.epona.protocol.wire.LocateMessageEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.MessagesHandledDecoder;
 import jakarta.jms.JMSException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import org.agrona.MutableDirectBuffer;
 
-/** Sends administrative requests over a session. Any thread; blocking methods take the session lock themselves. */
+/**
+ * Sends administrative requests over a session, decodes their responses, and looks up messages in the broker's log. Any
+ * thread; blocking methods take the session lock themselves.
+ */
 public final class AdminRequestSender {
+    /** Upper bound on the fixed part of a frame, and on what each of its texts adds to that. */
+    private static final int FIXED_LENGTH = 64;
+
     private static final int QUOTED_LENGTH = 100;
 
     private final ClientSessionLock monitor;
@@ -73,180 +82,15 @@ public final class AdminRequestSender {
      *
      * @param passedOver messages that matched but were skipped because they are in flight
      */
-    public record BulkStepResult(long count, long passedOver, QueueCursor place, boolean isComplete) {}
-
-    /** The messages of a queue that match a selector. */
-    public record QueueSelection(String queue, String selector) {}
-
-    /** Blocks until the broker responds. */
-    public ListingPage listDestinations(DestinationKind kind, ListingRow after, int limit, String pattern)
-            throws JMSException {
-        return (ListingPage)
-                call(number -> AdminRequestEncoder.listDestinations(number, kind, after, limit, pattern), "list");
-    }
-
-    /** Blocks until the broker responds. */
-    public ListingPage listSubscriptions(String topic, ListingRow after, int limit) throws JMSException {
-        return (ListingPage) call(
-                number -> AdminRequestEncoder.listSubscriptions(number, topic, after, limit), "list topic=" + topic);
-    }
-
-    /** Blocks until the broker has reloaded users and permissions. */
-    public void reload() throws JMSException {
-        call(AdminRequestEncoder::reload, "reload");
-    }
-
-    /** Blocks until the leader of this term has agreed to step down, or a later one responds. */
-    public void stepDown(long term) throws JMSException {
-        call(number -> AdminRequestEncoder.stepDown(number, term), "step down term=" + term);
-    }
+    public record BulkStepResult(long count, long passedOver, QueueCursor cursor, boolean isComplete) {}
 
     /** One page of a report, with each row's values by column name, and the cursor for the next page. */
     public record ReportPage(List<Map<String, Object>> rows, long next, boolean isComplete) {}
 
-    /** Blocks until the broker responds. */
-    public ReportPage inspect(String report, String about, long after, int limit) throws JMSException {
-        return (ReportPage) call(
-                number -> AdminRequestEncoder.inspect(number, report, about, after, limit), "report name=" + report);
-    }
-
-    /** Blocks until the connection is closed. */
-    public void closeConnection(String connection) throws JMSException {
-        call(number -> AdminRequestEncoder.closeConnection(number, connection), "close connection=" + connection);
-    }
-
-    /** Blocks until the creation is durable. */
-    public void create(DestinationKind kind, String name) throws JMSException {
-        call(number -> AdminRequestEncoder.create(number, kind, name), "create name=" + name);
-    }
-
-    /**
-     * Blocks until the change is durable.
-     *
-     * @param isToBeCreated whether to create the destination if it does not exist
-     * @param changes values by key; a null value removes the property
-     */
-    public void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
-            throws JMSException {
-        call(
-                number -> AdminRequestEncoder.setProperties(number, kind, name, isToBeCreated, changes),
-                "set name=" + name);
-    }
-
-    /** Blocks until the deletion is durable, and returns the number of messages dropped. */
-    public long delete(DestinationKind kind, String name, boolean isForced) throws JMSException {
-        return ((BulkStepResult)
-                        call(number -> AdminRequestEncoder.delete(number, kind, name, isForced), "delete name=" + name))
-                .count();
-    }
-
-    /**
-     * Removes one batch of messages. Blocks until the removal is durable.
-     *
-     * @param isForced whether to purge even while a restarted broker still waits for clients to report their
-     *     unacknowledged messages
-     */
-    public BulkStepResult purge(QueueSelection selection, QueueCursor cursor, int limit, boolean isForced)
-            throws JMSException {
-        return (BulkStepResult) call(
-                number -> AdminRequestEncoder.purge(number, selection, cursor, limit, isForced),
-                "purge queue=" + selection.queue());
-    }
-
-    /**
-     * The messages of a durable subscription that match a selector.
-     *
-     * @param isAll whether the operation has neither a selector nor a limit
-     */
-    public record SubscriptionSelection(String clientId, String name, String selector, boolean isAll) {}
-
-    /** Removes one batch of a subscription's messages. Blocks until the removal is durable. */
-    public BulkStepResult purgeSubscription(SubscriptionSelection selection, QueueCursor cursor, int limit)
-            throws JMSException {
-        return (BulkStepResult) call(
-                number -> AdminRequestEncoder.purgeSubscription(number, selection, cursor, limit),
-                "purge subscription=" + selection.name());
-    }
-
-    /** Blocks until the deletion is durable, and returns the number of messages dropped. */
-    public long deleteSubscription(String clientId, String name, boolean isForced) throws JMSException {
-        BulkStepResult result = (BulkStepResult) call(
-                number -> AdminRequestEncoder.deleteSubscription(number, clientId, name, isForced),
-                "delete subscription=" + name);
-        return result.count();
-    }
-
-    /** Moves one batch of messages. Blocks until the move is durable. */
-    public BulkStepResult move(QueueSelection selection, String target, QueueCursor cursor, int limit)
-            throws JMSException {
-        return (BulkStepResult) call(
-                number -> AdminRequestEncoder.move(number, selection, target, cursor, limit),
-                "move queue=" + selection.queue() + " target=" + target);
-    }
-
-    /**
-     * A range of a destination's history, and the queue to replay it into.
-     *
-     * @param toMs exclusive end of the range, 0 for now
-     * @param name under which the broker finds the replay again, empty for none
-     */
-    public record ReplayRange(
-            DestinationKind kind, String source, long fromMs, long toMs, String selector, String target, String name) {}
-
-    /**
-     * Starts a replay or runs one step of it. Blocks until the step is durable.
-     *
-     * @param cursor where to continue, with the replay number as its last message; {@link QueueCursor#START} starts a new
-     *     replay
-     */
-    public BulkStepResult replay(ReplayRange range, QueueCursor cursor) throws JMSException {
-        return (BulkStepResult) call(
-                number -> AdminRequestEncoder.replay(number, range, cursor, false),
-                "replay source=" + range.source() + " target=" + range.target());
-    }
-
-    /**
-     * Releases the name of a replay. Blocks until that is durable.
-     *
-     * @param replay the replay number that the name must refer to, 0 for any
-     */
-    public void forgetReplay(ReplayRange range, long replay) throws JMSException {
-        call(
-                number -> AdminRequestEncoder.replay(number, range, new QueueCursor(replay, 0, 0), true),
-                "forget replay source=" + range.source() + " target=" + range.target());
-    }
-
-    /**
-     * Changes the delivery time of one batch of delayed messages. Blocks like {@link #move}.
-     *
-     * @param dueMs the new delivery time; 0 delivers at once, a negative value removes the messages
-     */
-    public BulkStepResult reschedule(QueueSelection selection, long dueMs, QueueCursor cursor, int limit)
-            throws JMSException {
-        return (BulkStepResult) call(
-                number -> AdminRequestEncoder.reschedule(number, selection, dueMs, cursor, limit),
-                "reschedule queue=" + selection.queue());
-    }
-
-    /** The name, cron expression and time zone of a schedule. */
-    public record ScheduleTiming(String name, String cron, String zone) {}
-
-    /** Blocks until the schedule is durable. */
-    public void createSchedule(
-            DestinationKind kind,
-            String destination,
-            ScheduleTiming appointment,
-            String body,
-            Map<String, String> properties)
-            throws JMSException {
-        call(
-                number -> AdminRequestEncoder.createSchedule(number, kind, destination, appointment, body, properties),
-                "schedule name=" + appointment.name());
-    }
-
-    /** Blocks until the deletion is durable. */
-    public void deleteSchedule(String name) throws JMSException {
-        call(number -> AdminRequestEncoder.deleteSchedule(number, name), "delete schedule=" + name);
+    /** Encodes a request. It runs again for each resend. */
+    public interface RequestEncoding {
+        /** @return the length without the SBE header */
+        int encode(int request, MutableDirectBuffer buffer, int offset, MessageHeaderEncoder header);
     }
 
     /**
@@ -263,7 +107,8 @@ public final class AdminRequestSender {
         return source.from(new Beginning(position(source.kind(), source.destination(), beginning), null));
     }
 
-    private long position(DestinationKind kind, String destination, Beginning beginning) throws JMSException {
+    /** Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}. */
+    public long position(DestinationKind kind, String destination, Beginning beginning) throws JMSException {
         if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
@@ -279,16 +124,24 @@ public final class AdminRequestSender {
                     "message not found in the log: messageId=" + beginning.messageId() + " destination=" + destination);
         }
         // A subscription starts after its position.
-        return handled.place().lastMessage() - 1;
+        return handled.cursor().lastMessage() - 1;
     }
 
     private BulkStepResult locate(DestinationKind kind, String destination, String messageId) throws JMSException {
         BulkStepResult handled = null;
         while (handled == null || !handled.isComplete()) {
-            long after = handled == null ? 0 : handled.place().afterMessage();
+            long after = handled == null ? 0 : handled.cursor().afterMessage();
             handled = (BulkStepResult) call(
-                    number -> AdminRequestEncoder.locate(number, kind, destination, messageId, after),
-                    "locate messageId=" + messageId);
+                    "locate messageId=" + messageId,
+                    List.of(destination, messageId),
+                    (request, buffer, offset, header) -> new LocateMessageEncoder()
+                            .wrapAndApplyHeader(buffer, offset, header)
+                            .request(request)
+                            .kind(kind)
+                            .afterMessage(after)
+                            .destination(destination)
+                            .messageId(messageId)
+                            .encodedLength());
         }
         return handled;
     }
@@ -304,27 +157,20 @@ public final class AdminRequestSender {
     }
 
     /**
-     * Moves a durable subscription to another position. Blocks until it has moved.
-     *
-     * @param clientId may be empty if only one client has a subscription of this name
+     * Encodes a request once on trial, and returns its size. One that cannot be encoded, or that the broker would not
+     * read, must never become an open request: it would fail again on each reconnect.
      */
-    public void seek(String clientId, String subscription, Beginning beginning) throws JMSException {
-        long position = position(DestinationKind.TOPIC, "", beginning);
-        call(
-                number -> AdminRequestEncoder.seek(number, clientId, subscription, position),
-                "seek subscription=" + subscription);
-    }
-
-    /**
-     * Encodes a request once on trial. One that cannot be encoded, or that the broker would not read, must never become an open
-     * request: it would fail again on each reconnect.
-     */
-    private static void requireEncodable(OutgoingFrame frame, String what) throws JMSException {
+    private static int measure(String what, List<String> texts, RequestEncoding encoding) throws JMSException {
+        int maxLength = FIXED_LENGTH;
+        for (String text : texts) {
+            maxLength += FIXED_LENGTH + text.getBytes(StandardCharsets.UTF_8).length;
+        }
         String problem;
         try {
-            int length = frame.encoding().encode(NioBuffer.allocate(frame.maxLength()), 0, new MessageHeaderEncoder());
+            int length = Protocol.HEADER_LENGTH
+                    + encoding.encode(0, NioBuffer.allocate(maxLength), 0, new MessageHeaderEncoder());
             if (length <= Protocol.MAX_FRAME_LENGTH) {
-                return;
+                return length;
             }
             problem = "length=" + length + " limit=" + Protocol.MAX_FRAME_LENGTH;
         } catch (IllegalStateException | IllegalArgumentException e) {
@@ -337,14 +183,24 @@ public final class AdminRequestSender {
                         + Utf8.truncate(what, QUOTED_LENGTH));
     }
 
-    Object call(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
-        requireEncodable(frame.apply(0), what);
+    /**
+     * Sends a request, and blocks until the broker responds, through a reconnect too.
+     *
+     * @param what describes the request in errors
+     * @param texts all variable-length fields of the request
+     * @return the decoded response; null if it has no data
+     */
+    public Object call(String what, List<String> texts, RequestEncoding encoding) throws JMSException {
+        int length = measure(what, texts, encoding);
+        IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(
+                length,
+                (buffer, offset, header) -> Protocol.HEADER_LENGTH + encoding.encode(number, buffer, offset, header));
         monitor.lock();
         try {
             RequestsAwaitingResponse.Request request = requests.call(frame, what);
-            Object answer = responses.remove(request.number());
+            Object response = responses.remove(request.number());
             request.throwIfRejected();
-            return answer;
+            return response;
         } finally {
             monitor.unlock();
         }
@@ -385,11 +241,11 @@ public final class AdminRequestSender {
         onResponse((int) frame.request(), new BulkStepResult(frame.count(), passedOver, cursor, frame.complete() != 0));
     }
 
-    void onResponse(int request, Object answer) {
+    void onResponse(int request, Object response) {
         monitor.lock();
         try {
             if (requests.isPending(request)) {
-                responses.put(request, answer);
+                responses.put(request, response);
                 requests.complete(request, null);
             }
         } finally {

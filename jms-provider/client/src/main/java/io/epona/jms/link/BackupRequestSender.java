@@ -1,7 +1,6 @@
 package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
@@ -12,12 +11,10 @@ import io.epona.protocol.wire.BeginBackupEncoder;
 import io.epona.protocol.wire.EndBackupEncoder;
 import io.epona.protocol.wire.ReadBackupEncoder;
 import jakarta.jms.JMSException;
-import java.util.function.IntFunction;
+import java.util.List;
 
 /** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
 public final class BackupRequestSender {
-    /** The size of the longest of the requests. */
-    private static final int FRAME_LENGTH = Protocol.HEADER_LENGTH + ReadBackupEncoder.BLOCK_LENGTH;
 
     private final ResumableConnection link;
     private final AdminRequestSender requests;
@@ -36,52 +33,49 @@ public final class BackupRequestSender {
                     "broker is too old for an online backup; upgrade it, or stop it and copy its data directory:"
                             + " protocolVersion=" + link.protocolVersion());
         }
-        return (BackupSnapshot) call(
+        return (BackupSnapshot) requests.call(
                 "begin backup",
-                request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
-                        + new BeginBackupEncoder()
-                                .wrapAndApplyHeader(buffer, offset, header)
-                                .request(request)
-                                .encodedLength());
+                List.of(),
+                (request, buffer, offset, header) -> new BeginBackupEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .encodedLength());
     }
 
     /** @throws JMSException with code {@code EPONA-5003} if the broker no longer has the snapshot */
     public BackupChunk read(BackupRange range) throws JMSException {
-        return (BackupChunk) call(
+        return (BackupChunk) requests.call(
                 "read backup position=" + range.position(),
-                request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
-                        + range.encode(new ReadBackupEncoder().wrapAndApplyHeader(buffer, offset, header))
-                                .request(request)
-                                .encodedLength());
+                List.of(),
+                (request, buffer, offset, header) -> range.encode(
+                                new ReadBackupEncoder().wrapAndApplyHeader(buffer, offset, header))
+                        .request(request)
+                        .encodedLength());
     }
 
     /** Releases a snapshot, if the broker still has it. */
     public void end(long snapshot) throws JMSException {
-        call(
+        requests.call(
                 "end backup",
-                request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
-                        + new EndBackupEncoder()
-                                .wrapAndApplyHeader(buffer, offset, header)
-                                .request(request)
-                                .snapshot(snapshot)
-                                .encodedLength());
+                List.of(),
+                (request, buffer, offset, header) -> new EndBackupEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .snapshot(snapshot)
+                        .encodedLength());
     }
 
     /** Reports the snapshot time of a backup that is verified and durable. An older broker is not told. */
     public void complete(long timeMs) throws JMSException {
         if (link.protocolVersion() >= Protocol.BACKUP_COMPLETED_VERSION) {
-            call(
+            requests.call(
                     "complete backup",
-                    request -> (buffer, offset, header) -> Protocol.HEADER_LENGTH
-                            + new BackupCompletedEncoder()
-                                    .wrapAndApplyHeader(buffer, offset, header)
-                                    .request(request)
-                                    .timeMs(timeMs)
-                                    .encodedLength());
+                    List.of(),
+                    (request, buffer, offset, header) -> new BackupCompletedEncoder()
+                            .wrapAndApplyHeader(buffer, offset, header)
+                            .request(request)
+                            .timeMs(timeMs)
+                            .encodedLength());
         }
-    }
-
-    private Object call(String what, IntFunction<OutgoingFrame.Encoding> encoding) throws JMSException {
-        return requests.call(request -> new OutgoingFrame(FRAME_LENGTH, encoding.apply(request)), what);
     }
 }
