@@ -2,7 +2,6 @@ package io.epona.server.certificate;
 
 import io.epona.protocol.Protocol;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,13 +20,10 @@ import picocli.CommandLine.Spec;
 /** Creates a test CA, a broker certificate and client certificates. */
 @Command(
         name = "create",
-        sortOptions = false,
         description = {
             "Create a test CA, a broker certificate and client certificates, and print the settings that use them.",
             "Reuses an existing CA in the directory, and overwrites existing certificates."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:certificates created", "1:failed", "2:usage error"})
 final class CertificateCreateCommand implements Callable<Integer> {
     private static final String BROKER = "broker";

@@ -20,6 +20,7 @@ import io.epona.server.message.SendCommand;
 import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
@@ -40,31 +41,25 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** The entry point of the {@code epona} command-line tool. */
 @Command(
         name = "epona",
         description = "A Jakarta Messaging 3.1 provider.",
-        versionProvider = CliVersionProvider.class,
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:success",
             "1:failed; see standard error",
             "2:usage error",
             "3:the broker could not start; see standard error"
         })
-public final class EponaCli implements Runnable, CliStandardStreams.Owner {
+public final class EponaCli implements CliStandardStreams.Owner {
     private final CliStandardStreams streams;
     private final BrokerSignals signals;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = {"-h", "--help"},
@@ -190,6 +185,7 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
         Class<?> named = arguments.length == 0 ? null : commands().get(arguments[0]);
         boolean needsAll = named == null || named == CliHelpCommand.class;
         (needsAll ? commands().values() : List.of(named)).forEach(line::addSubcommand);
+        applyHelpStyle(line.getCommandSpec());
         // Always UTF-8: scripts and configuration files reuse the output, and containers often default to ASCII.
         return line.setOut(new InertLineWriter(new OutputStreamWriter(cli.streams.out(), StandardCharsets.UTF_8), true))
                 .setErr(new InertLineWriter(line.getErr(), true))
@@ -200,8 +196,37 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
                 .setAbbreviatedOptionsAllowed(true)
                 // A name may begin with @, and must not be replaced by the content of a file.
                 .setExpandAtFiles(false)
+                .setExecutionStrategy(EponaCli::dispatch)
                 .setParameterExceptionHandler(CommandErrorReporter::onUsage)
                 .setExecutionExceptionHandler(CommandErrorReporter::onFailure);
+    }
+
+    private static void applyHelpStyle(CommandSpec command) {
+        UsageMessageSpec usage =
+                command.versionProvider(new CliVersionProvider()).usageMessage();
+        usage.sortOptions(false).synopsisSubcommandLabel("COMMAND");
+        if (!usage.exitCodeList().isEmpty()) {
+            usage.exitCodeListHeading("%nExit codes:%n");
+        }
+        command.subcommands().values().forEach(subcommand -> applyHelpStyle(subcommand.getCommandSpec()));
+    }
+
+    /** Runs the last command on the line. One that has subcommands only groups them. */
+    private static int dispatch(ParseResult parsed) {
+        Integer helpExitCode = CommandLine.executeHelpRequest(parsed);
+        if (helpExitCode != null) {
+            return helpExitCode;
+        }
+        List<CommandLine> path = parsed.asCommandLineList();
+        CommandLine command = path.get(path.size() - 1);
+        if (!command.getSubcommands().isEmpty()) {
+            throw new ParameterException(
+                    command,
+                    "missing command, expected one of: "
+                            + String.join(", ", command.getSubcommands().keySet()));
+        }
+        CliLoggingOptions.of(command.getCommandSpec()).ifPresent(logging -> logging.apply(LogLevel.WARN));
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     BrokerSignals signals() {
@@ -211,14 +236,5 @@ public final class EponaCli implements Runnable, CliStandardStreams.Owner {
     @Override
     public CliStandardStreams streams() {
         return streams;
-    }
-
-    /** Reports a usage error, since a subcommand is required. */
-    @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "missing command, expected one of: "
-                        + String.join(", ", commands().keySet()));
     }
 }

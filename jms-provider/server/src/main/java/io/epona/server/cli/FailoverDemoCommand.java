@@ -9,8 +9,6 @@ import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliVersionProvider;
-import io.epona.server.shell.VerboseCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,19 +25,16 @@ import picocli.CommandLine.Spec;
 /** The command {@code epona demo}. */
 @Command(
         name = "demo",
-        sortOptions = false,
         description = {
             "Put a broker under load, kill it halfway with SIGKILL, restart it, and verify what was delivered.",
             "The broker runs in its own process and temporary directory, which are removed afterwards."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every confirmed message arrived once and in order",
             "1:verification failed, or the broker did not start",
             "2:usage error"
         })
-final class FailoverDemoCommand implements Callable<Integer>, VerboseCommand {
+final class FailoverDemoCommand implements Callable<Integer> {
     private static final int MAX_SIZE = 1 << 20;
 
     @Spec
@@ -81,11 +76,6 @@ final class FailoverDemoCommand implements Callable<Integer>, VerboseCommand {
 
     @Mixin
     private CliLoggingOptions log;
-
-    @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -9,9 +9,7 @@ import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.SettingText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -30,17 +28,14 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code epona run}: runs a broker until it is stopped. */
 @Command(
         name = "run",
-        sortOptions = false,
         description = "Run a broker. SIGTERM or Ctrl-C shuts it down gracefully, with all confirmed data on disk.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:stopped by SIGTERM or Ctrl-C",
             "1:the broker failed while running",
             "2:usage error",
             "3:could not start: directory or address unavailable, or invalid configuration"
         })
-final class RunBrokerCommand implements Callable<Integer>, VerboseCommand {
+final class RunBrokerCommand implements Callable<Integer> {
     @ParentCommand
     private EponaCli cli;
 
@@ -163,11 +158,6 @@ final class RunBrokerCommand implements Callable<Integer>, VerboseCommand {
 
         @Option(names = "--memory", description = "Keep all data in memory; it is lost when the broker stops.")
         private boolean isMemory;
-    }
-
-    @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
     }
 
     @Override

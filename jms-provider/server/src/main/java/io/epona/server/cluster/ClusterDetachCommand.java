@@ -2,12 +2,9 @@ package io.epona.server.cluster;
 
 import io.epona.cluster.NodeToStandaloneConverter;
 import io.epona.logging.FileErrors;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -21,21 +18,18 @@ import picocli.CommandLine.Spec;
 /** Converts a node's directory into that of a single broker. */
 @Command(
         name = "detach",
-        sortOptions = false,
         description = {
             "Convert the data directory of a stopped node, including its Raft log, to that of a single broker.",
             "Use this to return to one broker, or to seed a new cluster from a survivor after losing the quorum.",
             "Shut down the old cluster permanently first, or both would deliver the same messages."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:converted",
             "1:not converted; see standard error",
             "2:usage error",
             "4:converted, but the Raft log is damaged, so the latest messages may be missing"
         })
-final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
+final class ClusterDetachCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -46,13 +40,7 @@ final class ClusterDetachCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException {
-        log.apply(LogLevel.WARN);
         NodeToStandaloneConverter.Result result;
         try {
             result = NodeToStandaloneConverter.run(data);

@@ -5,9 +5,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -24,20 +22,17 @@ import picocli.CommandLine.Option;
 /** Transfers leadership to another node. */
 @Command(
         name = "step-down",
-        sortOptions = false,
         description = {
             "Make the leader step down, and wait for a new one. List all nodes in --url.",
             "Rejected if the other nodes do not form a quorum."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:another node is the leader",
             "1:rejected or failed; see standard error",
             "2:usage error",
             "4:the leader stepped down, but no new leader responded in time"
         })
-final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand {
+final class ClusterStepDownCommand implements Callable<Integer> {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStepDownCommand.class);
 
     @Option(
@@ -50,13 +45,7 @@ final class ClusterStepDownCommand implements Callable<Integer>, VerboseCommand 
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         if (timeoutMs < 0) {
             throw new CommandFailedException(
                     CliExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);

@@ -3,9 +3,7 @@ package io.epona.server.connection;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -22,15 +20,12 @@ import picocli.CommandLine.Spec;
 /** Closes a connection. */
 @Command(
         name = "close",
-        sortOptions = false,
         description = {
             "Close a client connection; the client cannot resume it.",
             "Its unacknowledged messages are redelivered to other consumers, and the application sees a failure."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such connection", "2:usage error"})
-final class ConnectionsCloseCommand implements Callable<Integer>, VerboseCommand {
+final class ConnectionsCloseCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -43,13 +38,7 @@ final class ConnectionsCloseCommand implements Callable<Integer>, VerboseCommand
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.closeConnection(connection);
         }

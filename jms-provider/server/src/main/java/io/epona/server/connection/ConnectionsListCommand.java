@@ -3,9 +3,7 @@ package io.epona.server.connection;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -15,12 +13,9 @@ import picocli.CommandLine.Mixin;
 /** Lists connections. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = "List client connections, including that of this command.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class ConnectionsListCommand implements Callable<Integer>, VerboseCommand {
+final class ConnectionsListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {
         "CONNECTION", "CLIENT ID", "USER", "ADDRESS", "SINCE", "SESSIONS", "CONSUMERS", "LOST", "NAME"
     };
@@ -29,13 +24,7 @@ final class ConnectionsListCommand implements Callable<Integer>, VerboseCommand 
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         CliReportPrinter table = new CliReportPrinter(
                 "connections",
                 "",

@@ -3,9 +3,7 @@ package io.epona.server.connection;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,12 +14,9 @@ import picocli.CommandLine.Parameters;
 /** Lists consumers. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = "List the consumers of one or all destinations, with their prefetched and unacknowledged counts.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
-final class ConsumersListCommand implements Callable<Integer>, VerboseCommand {
+final class ConsumersListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {
         "DESTINATION",
         "CONNECTION",
@@ -47,13 +42,7 @@ final class ConsumersListCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         if (!destination.isEmpty()) {
             AdminCommandOptions.requireName(destination);
         }

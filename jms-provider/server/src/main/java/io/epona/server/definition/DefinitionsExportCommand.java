@@ -1,14 +1,11 @@
 package io.epona.server.definition;
 
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,15 +18,12 @@ import picocli.CommandLine.Spec;
 /** Prints the definitions of a running broker. */
 @Command(
         name = "export",
-        sortOptions = false,
         description = {
             "Print the destinations with their properties, the durable subscriptions and the schedules as JSON.",
             "Use epona definitions apply to load the output."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:exported", "1:failed", "2:usage error"})
-final class DefinitionsExportCommand implements Callable<Integer>, VerboseCommand {
+final class DefinitionsExportCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -40,13 +34,7 @@ final class DefinitionsExportCommand implements Callable<Integer>, VerboseComman
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        log.apply(LogLevel.WARN);
         BrokerLogin login = BrokerLogin.of(broker.url(), broker.user(), broker.password());
         try (BrokerDefinitionsClient client = new BrokerDefinitionsClient(login);
                 PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {

@@ -3,10 +3,8 @@ package io.epona.server.destination;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
@@ -20,13 +18,10 @@ import picocli.CommandLine.Parameters;
 /** Creates queues and topics. */
 @Command(
         name = "create",
-        sortOptions = false,
         description =
                 "Create queues and topics. An existing destination is unchanged, except for the given properties.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created, or already present", "1:failed", "2:usage error"})
-final class DestinationsCreateCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsCreateCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DESTINATION", arity = "1..*", description = "queue://name or topic://name")
     private List<String> destinations;
 
@@ -40,13 +35,7 @@ final class DestinationsCreateCommand implements Callable<Integer>, VerboseComma
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         for (String destination : destinations) {
             AdminCommandOptions.requireName(destination);
         }

@@ -3,10 +3,8 @@ package io.epona.server.destination;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -25,15 +23,12 @@ import picocli.CommandLine.Spec;
 /** Deletes a queue or topic. */
 @Command(
         name = "delete",
-        sortOptions = false,
         description = {
             "Delete a queue or topic. Requires --force if it has messages, consumers or subscriptions.",
             "With --force, its messages are discarded and its consumers reconnect."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:deleted", "1:failed, in use, or no such destination", "2:usage error"})
-final class DestinationsDeleteCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsDeleteCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -47,13 +42,7 @@ final class DestinationsDeleteCommand implements Callable<Integer>, VerboseComma
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         String name = AdminCommandOptions.requireName(destination);
         PrintWriter out = spec.commandLine().getOut();
         try (EponaAdmin admin = options.connect()) {

@@ -3,9 +3,7 @@ package io.epona.server.destination;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -21,12 +19,9 @@ import picocli.CommandLine.Parameters;
 /** Lists queues and topics. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = "List queues and topics with their message and consumer counts.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class DestinationsListCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsListCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PATTERN",
             arity = "0..1",
@@ -38,13 +33,7 @@ final class DestinationsListCommand implements Callable<Integer>, VerboseCommand
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {

@@ -4,10 +4,8 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -19,15 +17,12 @@ import picocli.CommandLine.Parameters;
 /** Pauses a queue or topic. */
 @Command(
         name = "pause",
-        sortOptions = false,
         description = {
             "Pause the producers or consumers of a queue or topic until it is resumed. The pause survives restarts.",
             "Pauses both by default. In-flight messages can still be acknowledged."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:paused", "1:failed, or no such destination", "2:usage error"})
-final class DestinationsPauseCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsPauseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -48,13 +43,7 @@ final class DestinationsPauseCommand implements Callable<Integer>, VerboseComman
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         String name = AdminCommandOptions.requireName(destination);
         Paused who = Paused.BOTH;
         if (isForSenders != isForReceivers) {

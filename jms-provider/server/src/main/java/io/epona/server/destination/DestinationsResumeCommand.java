@@ -3,10 +3,8 @@ package io.epona.server.destination;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,12 +15,9 @@ import picocli.CommandLine.Parameters;
 /** Resumes a paused queue or topic. */
 @Command(
         name = "resume",
-        sortOptions = false,
         description = "Resume the producers and consumers of a paused queue or topic.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:resumed", "1:failed, or no such destination", "2:usage error"})
-final class DestinationsResumeCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsResumeCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -30,13 +25,7 @@ final class DestinationsResumeCommand implements Callable<Integer>, VerboseComma
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         String name = AdminCommandOptions.requireName(destination);
         try (EponaAdmin admin = options.connect()) {
             if (DestinationUriParser.isTopic(destination)) {

@@ -3,9 +3,7 @@ package io.epona.server.destination;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
@@ -19,19 +17,16 @@ import picocli.CommandLine.Parameters;
 /** Changes the properties of a queue or topic. */
 @Command(
         name = "set",
-        sortOptions = false,
         description = {
             "Set properties of a queue or topic, such as maxDeliveries=5.",
             "They override the broker's configuration for that name. Other properties are unchanged."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:properties set",
             "1:failed, invalid property, or no such destination; nothing was changed",
             "2:usage error"
         })
-final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsSetCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -48,13 +43,7 @@ final class DestinationsSetCommand implements Callable<Integer>, VerboseCommand 
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         AdminCommandOptions.requireName(destination);
         Map<String, String> changes = DestinationPropertyArguments.parse(properties);
         for (String key : keys) {

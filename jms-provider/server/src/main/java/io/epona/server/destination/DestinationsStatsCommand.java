@@ -6,10 +6,8 @@ import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -25,12 +23,9 @@ import picocli.CommandLine.Parameters;
 /** Shows one queue or topic. */
 @Command(
         name = "stats",
-        sortOptions = false,
         description = "Show the statistics of a queue, or of a topic and each of its durable subscriptions.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
-final class DestinationsStatsCommand implements Callable<Integer>, VerboseCommand {
+final class DestinationsStatsCommand implements Callable<Integer> {
     private static final List<String> LIMITS = List.of("maxMessages", "maxBytes", "maxAgeMs");
 
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
@@ -40,13 +35,7 @@ final class DestinationsStatsCommand implements Callable<Integer>, VerboseComman
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         String name = AdminCommandOptions.requireName(destination);
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {

@@ -9,9 +9,7 @@ import io.epona.server.config.ServerConfiguration;
 import io.epona.server.journal.JournalHealth;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -34,16 +32,13 @@ import picocli.CommandLine.Spec;
 /** {@code epona doctor}: checks a broker's environment. */
 @Command(
         name = "doctor",
-        sortOptions = false,
         description = {
             "Check a broker's environment for problems, and suggest fixes.",
             "Checks the disk, clock, system limits, configuration, journal and ports, and changes nothing.",
             "The broker may be running. On a cluster node, also probes the ports of the other members."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no problems found", "1:failed; see standard error", "2:usage error", "4:problems found"})
-public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
+public final class DoctorCommand implements Callable<Integer> {
     /** The clock skew to tolerate between synchronized machines. */
     private static final Duration CLOCK_SKEW_TOLERANCE = Duration.ofSeconds(5);
 
@@ -83,11 +78,6 @@ public final class DoctorCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     private final DoctorReport report = new DoctorReport();
-
-    @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
 
     @Override
     public Integer call() throws IOException {

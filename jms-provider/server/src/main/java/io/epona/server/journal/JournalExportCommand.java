@@ -3,12 +3,9 @@ package io.epona.server.journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.PrivateFileModes;
 import io.epona.logging.FileErrors;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -30,20 +27,17 @@ import picocli.CommandLine.Spec;
 /** Exports what a journal stores. */
 @Command(
         name = "export",
-        sortOptions = false,
         description = {
             "Export messages, destinations, durable subscriptions, schedules and XA branches as JSON Lines.",
             "Use epona journal import to load the output."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:everything that was selected is exported",
             "1:failed, or records are damaged or unknown and only the readable messages were exported",
             "2:usage error",
             "4:the selection omits a prepared XA branch that uses a selected destination"
         })
-final class JournalExportCommand implements Callable<Integer>, VerboseCommand {
+final class JournalExportCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -63,13 +57,7 @@ final class JournalExportCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        log.apply(LogLevel.WARN);
         if (selection.includesHistory() && selection.isMessagesOnly()) {
             throw new ParameterException(spec.commandLine(), "--history and --messages-only exclude each other");
         }

@@ -1,14 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -30,20 +27,17 @@ import picocli.CommandLine.Spec;
 /** Imports an export. */
 @Command(
         name = "import",
-        sortOptions = false,
         description = {
             "Import the output of epona journal export from standard input.",
             "With DIR, writes everything to the journal of a stopped broker, or to a new one.",
             "With --url, applies the definitions and sends the messages, after listing what a client cannot reproduce."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:everything is imported and durable",
             "1:nothing was imported, or the import is incomplete; standard error says which",
             "2:usage error"
         })
-final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
+final class JournalImportCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -108,13 +102,7 @@ final class JournalImportCommand implements Callable<Integer>, VerboseCommand {
     }
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JMSException {
-        log.apply(LogLevel.WARN);
         if (fromLine < 2) {
             throw new ParameterException(spec.commandLine(), "--from-line must be at least 2: value=" + fromLine);
         }

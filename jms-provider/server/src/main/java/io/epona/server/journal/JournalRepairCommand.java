@@ -1,13 +1,10 @@
 package io.epona.server.journal;
 
 import io.epona.journal.JournalOpenException;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,20 +19,17 @@ import picocli.CommandLine.Spec;
 /** Writes a usable copy of a damaged journal. */
 @Command(
         name = "repair",
-        sortOptions = false,
         description = {
             "Copy the intact records of a damaged journal to a new one, and report what was lost.",
             "The original is not modified. Stop the broker first."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:copied, no damage found (a torn tail is not damage)",
             "1:failed, no copy created",
             "2:usage error",
             "4:copied, but damaged records were omitted"
         })
-final class JournalRepairCommand implements Callable<Integer>, VerboseCommand {
+final class JournalRepairCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -53,13 +47,7 @@ final class JournalRepairCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        log.apply(LogLevel.WARN);
         PrintWriter err = spec.commandLine().getErr();
         JournalRepair repair = new JournalRepair(source.directory(), source.path(), target, err);
         repair.run();

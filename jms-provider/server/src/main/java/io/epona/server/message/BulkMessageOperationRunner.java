@@ -35,7 +35,6 @@ public final class BulkMessageOperationRunner {
     }
 
     public int run(BulkOperation work) throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         MessageProgressMeter progress = new MessageProgressMeter(command.getErr(), verb);
         try (EponaAdmin admin = options.connect()) {
             progress.start();

@@ -2,10 +2,8 @@ package io.epona.server.message;
 
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.QueueBrowser;
@@ -20,15 +18,12 @@ import picocli.CommandLine.Parameters;
 /** Browses a queue. */
 @Command(
         name = "browse",
-        sortOptions = false,
         description = {
             "List the messages in a queue in delivery order, including in-flight ones, without consuming them.",
             "With --json, also prints properties and bodies; bodies are formatted as by epona receive."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesBrowseCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesBrowseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
 
@@ -39,13 +34,7 @@ final class MessagesBrowseCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         String name = AdminCommandOptions.queueName(queue);
         long limit = selection.limit();
         try (Connection connection = DestinationConnectionOptions.connect(options.broker());

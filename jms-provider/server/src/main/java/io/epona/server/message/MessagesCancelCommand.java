@@ -1,9 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,12 +14,9 @@ import picocli.CommandLine.Spec;
 /** Removes delayed messages. */
 @Command(
         name = "cancel",
-        sortOptions = false,
         description = "Remove delayed messages from a queue, and print the count. Other messages are not affected.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesCancelCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesCancelCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -33,11 +28,6 @@ final class MessagesCancelCommand implements Callable<Integer>, VerboseCommand {
 
     @Mixin
     private AdminCommandOptions options;
-
-    @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

@@ -4,9 +4,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.CliReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,12 +15,9 @@ import picocli.CommandLine.Parameters;
 /** Lists delayed messages. */
 @Command(
         name = "delayed",
-        sortOptions = false,
         description = "List the delayed messages of a queue, with their due times.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesDelayedCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesDelayedCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"MESSAGE", "DUE", "SENT", "DELIVERIES", "BYTES"};
 
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
@@ -32,14 +27,8 @@ final class MessagesDelayedCommand implements Callable<Integer>, VerboseCommand 
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminCommandOptions.queueName(queue);
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             new CliReportPrinter(
                             "delayedMessages",

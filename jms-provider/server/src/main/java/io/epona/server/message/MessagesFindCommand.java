@@ -4,9 +4,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.CliReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -24,15 +22,12 @@ import picocli.CommandLine.Spec;
 /** Searches a broker's journal for messages. */
 @Command(
         name = "find",
-        sortOptions = false,
         description = {
             "Search for persistent messages, including consumed ones that the journal still retains.",
             "Searches the whole journal unless --from is given."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
-final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesFindCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
 
     @Spec
@@ -74,14 +69,8 @@ final class MessagesFindCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String about = reportArgument();
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             new CliReportPrinter(
                             HistorySearchArgument.REPORT,

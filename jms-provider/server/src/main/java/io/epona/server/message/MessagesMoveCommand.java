@@ -1,9 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,16 +14,13 @@ import picocli.CommandLine.Spec;
 /** Moves messages. */
 @Command(
         name = "move",
-        sortOptions = false,
         description = {
             "Move the current messages of a queue to the tail of another, and print the count.",
             "Only their destination changes; delivery delays are preserved.",
             "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
-final class MessagesMoveCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesMoveCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -40,11 +35,6 @@ final class MessagesMoveCommand implements Callable<Integer>, VerboseCommand {
 
     @Mixin
     private AdminCommandOptions options;
-
-    @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

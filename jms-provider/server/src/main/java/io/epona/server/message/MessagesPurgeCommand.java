@@ -1,9 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,15 +14,12 @@ import picocli.CommandLine.Spec;
 /** Removes messages. */
 @Command(
         name = "purge",
-        sortOptions = false,
         description = {
             "Remove the current messages of a queue, including delayed ones, and print the count.",
             "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
-final class MessagesPurgeCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesPurgeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -36,11 +31,6 @@ final class MessagesPurgeCommand implements Callable<Integer>, VerboseCommand {
 
     @Mixin
     private AdminCommandOptions options;
-
-    @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

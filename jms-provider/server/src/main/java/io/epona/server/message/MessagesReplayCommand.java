@@ -6,11 +6,9 @@ import io.epona.jms.admin.Replay;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -28,17 +26,14 @@ import picocli.CommandLine.Spec;
 /** Replays messages from a destination's history. */
 @Command(
         name = "replay",
-        sortOptions = false,
         description = {
             "Replay messages from the history of a queue or topic, consumed or not, and print the count.",
             "Replayed messages have the property JMS_Epona_Replayed, keep their due time, and do not expire.",
             "The destination property retentionMs determines how much history is available.",
             "If the replay is interrupted, run the same command again to resume it."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed; run the same command to resume", "2:usage error"})
-final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesReplayCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -80,14 +75,8 @@ final class MessagesReplayCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         Replay wanted = parseReplay(InstantSource.system().instant());
-        options.applyLogging();
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "replayed");
         try (EponaAdmin admin = options.connect()) {

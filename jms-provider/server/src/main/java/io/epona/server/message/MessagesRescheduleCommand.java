@@ -2,9 +2,7 @@ package io.epona.server.message;
 
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.DueTimeParser;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -21,15 +19,12 @@ import picocli.CommandLine.Spec;
 /** Changes the due time of delayed messages. */
 @Command(
         name = "reschedule",
-        sortOptions = false,
         description = {
             "Change the due time of delayed messages in a queue, and print the count.",
             "Applies to messages sent with a delivery delay, and to some that are waiting for redelivery."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class MessagesRescheduleCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesRescheduleCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -48,11 +43,6 @@ final class MessagesRescheduleCommand implements Callable<Integer>, VerboseComma
 
     @Mixin
     private AdminCommandOptions options;
-
-    @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

@@ -4,9 +4,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.CliReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,16 +15,13 @@ import picocli.CommandLine.Parameters;
 /** Shows the lifecycle of a message. */
 @Command(
         name = "trace",
-        sortOptions = false,
         description = {
             "Show the lifecycle of a persistent message.",
             "From the retained journal: when it was stored, requeued, moved, dead-lettered, replayed and removed.",
             "From the broker's recent trace: which consumers it was delivered to, and why it was removed."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
-final class MessagesTraceCommand implements Callable<Integer>, VerboseCommand {
+final class MessagesTraceCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"TIME", "EVENT", "DESTINATION", "DETAIL"};
 
     @Parameters(paramLabel = "ID", description = "The JMSMessageID.")
@@ -36,13 +31,7 @@ final class MessagesTraceCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             new CliReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
                     .print(admin, options);

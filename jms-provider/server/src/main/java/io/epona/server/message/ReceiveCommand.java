@@ -3,17 +3,14 @@ package io.epona.server.message;
 import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -33,20 +30,17 @@ import picocli.CommandLine.Spec;
 /** Receives messages and prints them. */
 @Command(
         name = "receive",
-        sortOptions = false,
         description = {
             "Consume messages and print one body per line: text unchanged, bytes in Base64, maps and streams as JSON.",
             "On a terminal, control characters other than line breaks and tabs are escaped.",
             "A message is acknowledged only after its line is written, so a write error leaves it on the broker."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all available messages, or --count messages, received",
             "1:failed, or timed out before --count messages arrived",
             "2:usage error"
         })
-public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
+public final class ReceiveCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -88,13 +82,7 @@ public final class ReceiveCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        log.apply(LogLevel.WARN);
         String destination = connection.destination();
         if (subscription != null && !connection.isTopic()) {
             throw new ParameterException(spec.commandLine(), "--durable needs a topic");

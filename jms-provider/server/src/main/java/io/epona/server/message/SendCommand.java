@@ -1,16 +1,13 @@
 package io.epona.server.message;
 
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliMessageBodySource;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -30,15 +27,12 @@ import picocli.CommandLine.Spec;
 /** Sends text messages. */
 @Command(
         name = "send",
-        sortOptions = false,
         description = {
             "Send each line of standard input as a text message, and report the rate on standard error.",
             "Exits with 0 only if every message is confirmed; otherwise lists the unconfirmed lines."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:all messages confirmed", "1:some messages not confirmed", "2:usage error"})
-public final class SendCommand implements Callable<Integer>, VerboseCommand {
+public final class SendCommand implements Callable<Integer> {
     private static final int DEFAULT_WINDOW = 256;
 
     @Spec
@@ -89,13 +83,7 @@ public final class SendCommand implements Callable<Integer>, VerboseCommand {
     }
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException, InterruptedException {
-        log.apply(LogLevel.WARN);
         requirePositive("--size", size);
         requirePositive("--window", window());
         messages.validate();

@@ -3,9 +3,7 @@ package io.epona.server.monitor;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -25,17 +23,14 @@ import picocli.CommandLine.Spec;
 /** {@code epona status}: shows a broker's status and findings. */
 @Command(
         name = "status",
-        sortOptions = false,
         description = "Show a broker's status, and any problems that need attention.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:running, no problems found",
             "1:the broker does not respond",
             "2:usage error",
             "4:running, with problems that need attention"
         })
-public final class StatusCommand implements Callable<Integer>, VerboseCommand {
+public final class StatusCommand implements Callable<Integer> {
     private static final Set<String> TIMES = Set.of("startedMs", "nowMs", "lastScrubMs", "lastBackupMs");
 
     @Spec
@@ -44,11 +39,6 @@ public final class StatusCommand implements Callable<Integer>, VerboseCommand {
     @Mixin
     private AdminCommandOptions options;
 
-    @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
     /** Formats timestamps for the table; JSON output keeps the numbers. */
     private static Object displayValue(String name, Object value) {
         return TIMES.contains(name) && value instanceof Long ms && ms != 0 ? Instant.ofEpochMilli(ms) : value;
@@ -56,7 +46,6 @@ public final class StatusCommand implements Callable<Integer>, VerboseCommand {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         BrokerStatusSnapshot view;
         try (EponaAdmin admin = options.connect()) {
             view = BrokerStatusSnapshot.of(admin);

@@ -4,9 +4,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -21,12 +19,9 @@ import picocli.CommandLine.Parameters;
 /** Creates a schedule. */
 @Command(
         name = "create",
-        sortOptions = false,
         description = "Create a schedule that sends one text message each time a cron expression fires.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created", "1:failed, or the schedule already exists", "2:usage error"})
-final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand {
+final class SchedulesCreateCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "Schedule name.")
     private String name;
 
@@ -57,15 +52,9 @@ final class SchedulesCreateCommand implements Callable<Integer>, VerboseCommand 
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminCommandOptions.requireName(destination);
         Schedule schedule = new Schedule(name, cron, zone(), destination, body, properties);
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.createSchedule(schedule);
         }

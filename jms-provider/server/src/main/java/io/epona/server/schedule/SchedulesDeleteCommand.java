@@ -3,9 +3,7 @@ package io.epona.server.schedule;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,12 +14,9 @@ import picocli.CommandLine.Parameters;
 /** Deletes a schedule. */
 @Command(
         name = "delete",
-        sortOptions = false,
         description = "Delete a schedule. Messages that it has already sent are kept.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:deleted", "1:failed, or no such schedule", "2:usage error"})
-final class SchedulesDeleteCommand implements Callable<Integer>, VerboseCommand {
+final class SchedulesDeleteCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "Schedule name.")
     private String name;
 
@@ -29,13 +24,7 @@ final class SchedulesDeleteCommand implements Callable<Integer>, VerboseCommand 
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.deleteSchedule(name);
         }

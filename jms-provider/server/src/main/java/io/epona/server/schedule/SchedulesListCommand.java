@@ -4,9 +4,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.CliReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,25 +14,16 @@ import picocli.CommandLine.Mixin;
 /** Lists schedules. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = "List schedules and their next fire times.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
-final class SchedulesListCommand implements Callable<Integer>, VerboseCommand {
+final class SchedulesListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"NAME", "CRON", "ZONE", "DESTINATION", "NEXT"};
 
     @Mixin
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             new CliReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
                     .print(admin, options);

@@ -29,7 +29,9 @@ public final class CommandErrorReporter {
     /** Reports a failure, with its stack trace if {@code --verbose} was given. */
     public static int onFailure(Exception e, CommandLine command, ParseResult parsed) {
         int exitCode = onFailure(e, command.getErr());
-        if (command.getCommand() instanceof VerboseCommand verbose && verbose.isVerbose()) {
+        if (CliLoggingOptions.of(command.getCommandSpec())
+                .filter(CliLoggingOptions::isVerbose)
+                .isPresent()) {
             LoggerFactory.getLogger(CommandErrorReporter.class).error("command failed", e);
         }
         return exitCode;

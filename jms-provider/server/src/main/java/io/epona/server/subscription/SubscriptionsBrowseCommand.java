@@ -5,9 +5,7 @@ import io.epona.server.message.BrowsedMessagePrinter;
 import io.epona.server.message.MessageFilterOptions;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.io.IOException;
@@ -20,15 +18,12 @@ import picocli.CommandLine.Mixin;
 /** Browses a durable subscription. */
 @Command(
         name = "browse",
-        sortOptions = false,
         description = {
             "List the messages of a durable subscription in delivery order, without consuming them.",
             "With --json, also prints properties and bodies; bodies are formatted as by epona receive."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such subscription", "2:usage error"})
-final class SubscriptionsBrowseCommand implements Callable<Integer>, VerboseCommand {
+final class SubscriptionsBrowseCommand implements Callable<Integer> {
     @Mixin
     private SubscriptionKeyArguments key;
 
@@ -39,14 +34,8 @@ final class SubscriptionsBrowseCommand implements Callable<Integer>, VerboseComm
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         long limit = selection.limit();
-        options.applyLogging();
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             Enumeration<Message> messages =

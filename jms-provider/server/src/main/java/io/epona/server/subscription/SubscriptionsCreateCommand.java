@@ -3,10 +3,8 @@ package io.epona.server.subscription;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -19,15 +17,12 @@ import picocli.CommandLine.Parameters;
 /** Creates a durable subscription before its application connects. */
 @Command(
         name = "create",
-        sortOptions = false,
         description = {
             "Create a durable subscription to a topic before its application connects.",
             "Without --client-id, the subscription is shared and has no client ID."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:created", "1:failed, or the subscription already exists", "2:usage error"})
-final class SubscriptionsCreateCommand implements Callable<Integer>, VerboseCommand {
+final class SubscriptionsCreateCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "Subscription name.")
     private String name;
 
@@ -65,18 +60,12 @@ final class SubscriptionsCreateCommand implements Callable<Integer>, VerboseComm
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         SubscriptionsSeekCommand.validatePosition("--from", from);
         if (!topic.startsWith("topic://")) {
             throw new CommandFailedException(CliExitCode.USAGE, "topic must be topic://name: topic=" + topic, null);
         }
         String topicName = AdminCommandOptions.requireName(topic);
-        options.applyLogging();
         DurableSubscriptionRequest subscription =
                 new DurableSubscriptionRequest(topicName, name, clientId, isShared, from, selector);
         try (EponaAdmin admin = options.connect()) {

@@ -3,9 +3,7 @@ package io.epona.server.subscription;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -21,15 +19,12 @@ import picocli.CommandLine.Option;
 /** Deletes a durable subscription. */
 @Command(
         name = "delete",
-        sortOptions = false,
         description = {
             "Delete a durable subscription. Requires --force if it has messages.",
             "One that has consumers, or messages in flight or locked by an XA branch, is never deleted."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:deleted", "1:failed, in use, or no such subscription", "2:usage error"})
-final class SubscriptionsDeleteCommand implements Callable<Integer>, VerboseCommand {
+final class SubscriptionsDeleteCommand implements Callable<Integer> {
     @Mixin
     private SubscriptionKeyArguments key;
 
@@ -40,13 +35,7 @@ final class SubscriptionsDeleteCommand implements Callable<Integer>, VerboseComm
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             Map<String, Object> fields = new LinkedHashMap<>();

@@ -4,10 +4,8 @@ import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -22,15 +20,12 @@ import picocli.CommandLine.Parameters;
 /** Lists durable subscriptions. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = {
             "List the durable subscriptions of one or all topics, with their backlogs.",
             "A wildcard subscription belongs to its pattern, such as topic://news.#."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such topic", "2:usage error"})
-final class SubscriptionsListCommand implements Callable<Integer>, VerboseCommand {
+final class SubscriptionsListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {
         "TOPIC",
         "CLIENT ID",
@@ -51,17 +46,11 @@ final class SubscriptionsListCommand implements Callable<Integer>, VerboseComman
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         if (!topic.isEmpty() && !DestinationUriParser.isTopic(topic)) {
             throw new CommandFailedException(CliExitCode.USAGE, "topic must be topic://name: topic=" + topic, null);
         }
         String name = topic.isEmpty() ? "" : AdminCommandOptions.requireName(topic);
-        options.applyLogging();
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {

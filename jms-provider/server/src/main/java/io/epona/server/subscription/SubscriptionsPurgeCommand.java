@@ -3,9 +3,7 @@ package io.epona.server.subscription;
 import io.epona.server.message.BulkMessageOperationRunner;
 import io.epona.server.message.MessageFilterOptions;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -17,15 +15,12 @@ import picocli.CommandLine.Spec;
 /** Removes messages from a durable subscription. */
 @Command(
         name = "purge",
-        sortOptions = false,
         description = {
             "Remove the current messages of a durable subscription, including delayed ones, and print the count.",
             "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or no such subscription", "2:usage error"})
-final class SubscriptionsPurgeCommand implements Callable<Integer>, VerboseCommand {
+final class SubscriptionsPurgeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -37,11 +32,6 @@ final class SubscriptionsPurgeCommand implements Callable<Integer>, VerboseComma
 
     @Mixin
     private AdminCommandOptions options;
-
-    @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

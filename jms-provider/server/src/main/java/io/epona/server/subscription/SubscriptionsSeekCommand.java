@@ -4,9 +4,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.text.Beginning;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,15 +16,12 @@ import picocli.CommandLine.Parameters;
 /** Moves a durable subscription to another position in its topic's history. */
 @Command(
         name = "seek",
-        sortOptions = false,
         description = {
             "Move a durable subscription to a position in its topic's history. Its consumers must be closed.",
             "Seeking backwards replays consumed messages and removes none; seeking forwards removes the skipped ones."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed, or the subscription has consumers", "2:usage error"})
-final class SubscriptionsSeekCommand implements Callable<Integer>, VerboseCommand {
+final class SubscriptionsSeekCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "Subscription name.")
     private String name;
 
@@ -51,14 +46,8 @@ final class SubscriptionsSeekCommand implements Callable<Integer>, VerboseComman
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         validatePosition("--to", to);
-        options.applyLogging();
         try (EponaAdmin admin = options.connect()) {
             admin.seek(clientId, name, to);
         }

@@ -1,9 +1,7 @@
 package io.epona.server.transaction;
 
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -13,21 +11,14 @@ import picocli.CommandLine.Mixin;
 /** Heuristically commits a prepared XA branch. */
 @Command(
         name = "commit",
-        sortOptions = false,
         description = {
             "Heuristically commit a prepared XA branch.",
             "The transaction manager learns the outcome when it asks. If it decided to roll back, atomicity is lost.",
             "Use this only if the transaction manager is permanently unavailable."
-        },
-        versionProvider = CliVersionProvider.class)
-final class TxCommitCommand implements Callable<Integer>, VerboseCommand {
+        })
+final class TxCommitCommand implements Callable<Integer> {
     @Mixin
     private XaResolveCommandOptions decision;
-
-    @Override
-    public boolean isVerbose() {
-        return decision.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

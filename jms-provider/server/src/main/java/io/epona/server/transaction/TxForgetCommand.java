@@ -1,9 +1,7 @@
 package io.epona.server.transaction;
 
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -13,21 +11,14 @@ import picocli.CommandLine.Mixin;
 /** Forgets the heuristic outcome of an XA branch. */
 @Command(
         name = "forget",
-        sortOptions = false,
         description = {
             "Forget the heuristic outcome of an XA branch that an operator committed or rolled back.",
             "The transaction manager normally does this itself. Afterwards, the broker reports the branch as unknown.",
             "Use this only if the transaction manager is permanently unavailable."
-        },
-        versionProvider = CliVersionProvider.class)
-final class TxForgetCommand implements Callable<Integer>, VerboseCommand {
+        })
+final class TxForgetCommand implements Callable<Integer> {
     @Mixin
     private XaResolveCommandOptions decision;
-
-    @Override
-    public boolean isVerbose() {
-        return decision.isVerbose();
-    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

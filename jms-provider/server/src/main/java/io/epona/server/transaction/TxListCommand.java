@@ -1,12 +1,9 @@
 package io.epona.server.transaction;
 
 import io.epona.jms.xa.XaBranchInfo;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -23,13 +20,11 @@ import picocli.CommandLine.Spec;
 /** Lists a broker's XA branches. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = {
             "List XA branches with their state, timestamp, and counts of sent and consumed messages,",
             "followed by the XID, and the client ID and connection that started the branch."
-        },
-        versionProvider = CliVersionProvider.class)
-final class TxListCommand implements Callable<Integer>, VerboseCommand {
+        })
+final class TxListCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -43,13 +38,7 @@ final class TxListCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        log.apply(LogLevel.WARN);
         List<XaBranchInfo> branches = tool.list();
         PrintWriter out = spec.commandLine().getOut();
         for (XaBranchInfo branch : branches) {

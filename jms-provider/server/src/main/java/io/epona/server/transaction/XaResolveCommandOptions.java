@@ -1,7 +1,6 @@
 package io.epona.server.transaction;
 
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CommandFailedException;
@@ -30,13 +29,8 @@ final class XaResolveCommandOptions {
     @Mixin
     private CliLoggingOptions log;
 
-    boolean isVerbose() {
-        return log.isVerbose();
-    }
-
     /** Sends the decision to the broker, and prints the outcome. */
     int execute(BranchVerb verb, String result) throws CommandFailedException, JMSException, IOException {
-        log.apply(LogLevel.WARN);
         tool.decide(verb, xid);
         XaAdminCommandRunner.print(spec.commandLine().getOut(), isJson, xid, result);
         return CliExitCode.OK;

@@ -5,7 +5,6 @@ import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PasswordReader;
 import java.io.Console;
@@ -25,14 +24,11 @@ import picocli.CommandLine.Spec;
 /** Adds a user. */
 @Command(
         name = "add",
-        sortOptions = false,
         description = {
             "Add a user, or change the password of an existing one. Creates the users file if it is missing.",
             "Without --password-file, prompts for the password, or reads standard input if there is no terminal.",
             "A running broker reloads the file automatically."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:user added", "1:failed", "2:usage error"})
 final class UsersAddCommand implements Callable<Integer> {
     private static final int RANDOM_BITS = 256;

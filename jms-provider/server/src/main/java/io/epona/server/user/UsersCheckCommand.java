@@ -9,7 +9,6 @@ import io.epona.broker.users.UsersFile;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
@@ -30,13 +29,10 @@ import picocli.CommandLine.Spec;
 /** Checks whether a user has a permission. */
 @Command(
         name = "check",
-        sortOptions = false,
         description = {
             "Check whether a user has a permission, and show the deciding line of the permissions file.",
             "Reads the files without contacting a broker, so you can test a change before applying it."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:yes", "1:no, or failed with an error on standard error", "2:usage error"})
 final class UsersCheckCommand implements Callable<Integer> {
     private static final Path RIGHTS = Path.of("rights.txt");

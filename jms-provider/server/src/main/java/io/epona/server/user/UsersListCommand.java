@@ -2,7 +2,6 @@ package io.epona.server.user;
 
 import io.epona.broker.users.User;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
@@ -21,10 +20,7 @@ import picocli.CommandLine.Spec;
 /** Lists the users. */
 @Command(
         name = "list",
-        sortOptions = false,
         description = "List users and their roles.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class UsersListCommand implements Callable<Integer> {
     @Spec

@@ -2,7 +2,6 @@ package io.epona.server.user;
 
 import io.epona.broker.users.UsersFile;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -13,10 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a user. */
 @Command(
         name = "remove",
-        sortOptions = false,
         description = "Remove a user. A running broker disconnects the user when it reloads the file.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:removed", "1:failed, or no such user", "2:usage error"})
 final class UsersRemoveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "User name.")
