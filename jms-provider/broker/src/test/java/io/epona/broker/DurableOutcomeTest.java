@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages that a rollback or a commit releases are delivered only once it is durable. */
 class DurableOutcomeTest {
@@ -48,10 +50,15 @@ class DurableOutcomeTest {
         return count;
     }
 
-    @Test
-    void shouldDeliverANonPersistentMessageOnceItsTransactionIsDurable() throws Exception {
-        wire.credit(1, 10).send(1, 1, true, "other", "x");
-        wire.send(1, 2, true, WireClient.nonPersistentMessage("orders", "x"));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDeliverANonPersistentMessageOnceItsTransactionIsDurable(boolean hasPersistent) throws Exception {
+        if (hasPersistent) {
+            wire.send(1, 1, true, "other", "x");
+        } else {
+            wire.send(1, 1, true, WireClient.nonPersistentMessage("other", "x"));
+        }
+        wire.credit(1, 10).send(1, 2, true, WireClient.nonPersistentMessage("orders", "x"));
         deliveries();
         broker.sync();
 

@@ -229,7 +229,7 @@ public final class SentMessageRouter {
      * @param firstNumber the lowest number that the transaction's messages may have
      */
     public void withholdUnjournaled(long firstNumber, Collection<SendDestination> targets) {
-        if (isJournalDurable && numbers.lastUnjournaled() >= firstNumber) {
+        if (hasUnjournaledFrom(firstNumber)) {
             for (SendDestination target : new HashSet<>(targets)) {
                 for (MessageQueue queue : target.queues()) {
                     queue.releaseWithheld(effects.durablePosition());
@@ -237,6 +237,11 @@ public final class SentMessageRouter {
                 }
             }
         }
+    }
+
+    /** Whether the journal is durable, and a message with this number or a higher one was queued without a record. */
+    public boolean hasUnjournaledFrom(long firstNumber) {
+        return isJournalDurable && numbers.lastUnjournaled() >= firstNumber;
     }
 
     /** The queues that accepted the message that was just published to this target. Valid until the next one. */

@@ -102,7 +102,8 @@ public final class LocalTransactionCommitter {
         for (DeliveryIdRange range : ranges) {
             deliveries.removeInTransaction(range);
         }
-        if (effects.lastPosition() != before) {
+        // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it again.
+        if (effects.lastPosition() != before || transaction.hasPublishedUnjournaled()) {
             effects.transactionCommitted(producerId, sequence);
             transaction.onCommitRecorded();
         }

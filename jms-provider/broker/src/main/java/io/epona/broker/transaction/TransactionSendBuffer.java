@@ -207,6 +207,11 @@ public final class TransactionSendBuffer {
         }
     }
 
+    /** Whether {@link #publish} has queued a message that a durable journal has no record of. */
+    public boolean hasPublishedUnjournaled() {
+        return space.publisher().hasUnjournaledFrom(firstNumber);
+    }
+
     /** Called when the commit record has ended the group of {@link #publish}. */
     public void onCommitRecorded() {
         space.publisher().withholdUnjournaled(firstNumber, targets);
