@@ -138,6 +138,34 @@ class ResumeConsumerTest {
     }
 
     @Test
+    void shouldCommitANonPersistentMessageOfAnEarlierRunDuringTheHold() throws JMSException {
+        receiveNonPersistentAndRestart();
+
+        session.commit();
+
+        assertEquals(List.of("Commit session=1 sequence=1 sendCount=0 ranges=1:1-1"), broker.starting("Commit"));
+    }
+
+    @Test
+    void shouldNotCommitANonPersistentMessageOfAnEarlierRunAfterTheHold() throws JMSException {
+        broker.hasHoldEnded = true;
+        receiveNonPersistentAndRestart();
+
+        assertThrows(TransactionRolledBackException.class, session::commit);
+
+        assertEquals(List.of(), broker.starting("Commit"));
+    }
+
+    private void receiveNonPersistentAndRestart() throws JMSException {
+        consume(Session.SESSION_TRANSACTED);
+        broker.peer().deliver(new FakeBroker.FakeDelivery(1, 1, 101, 1, false, FakeBroker.encoded("volatile")));
+        assertEquals("volatile", receive());
+        broker.runId = 2;
+        broker.cut();
+        broker.await("ResumeComplete");
+    }
+
+    @Test
     void shouldNotAcknowledgeReassignedMessages() throws JMSException {
         consume(Session.CLIENT_ACKNOWLEDGE);
         broker.deliver(1, 1);

@@ -323,6 +323,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
             if (hasHoldEnded) {
                 // Another consumer may have seen the prefetched messages, so they must be redelivered and flagged.
                 consumers.returnPrefetched(consumer);
+                opening.onHoldEnded(consumer);
             }
             requests.complete(request, null);
             lifecycle.forgetSettled();

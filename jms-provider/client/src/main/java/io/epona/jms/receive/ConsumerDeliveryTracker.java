@@ -199,6 +199,13 @@ public final class ConsumerDeliveryTracker {
         prefetched.keepIf(InboundDelivery::isPersistent);
     }
 
+    /** The deliveries that the application has kept after {@link #loseNonPersistent}. */
+    Set<Long> lostNonPersistentIds() {
+        Set<Long> ids = new HashSet<>();
+        delivered.forEachLostVolatile(ids::add);
+        return ids;
+    }
+
     /**
      * Forgets deliveries that went to other consumers.
      *

@@ -116,6 +116,20 @@ public final class ConsumerOpener {
                 .markLost(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
     }
 
+    /**
+     * Marks the non-persistent deliveries of an earlier broker run as possibly lost to other consumers. They were not
+     * reclaimed, so the broker cannot reject them. Call this before the open request is answered.
+     *
+     * <p>Otherwise: 1. The hold ends, and another consumer commits the message. 2. The broker restarts. 3. This client
+     * resumes, and commits it too.
+     */
+    void onHoldEnded(ClientConsumer consumer) {
+        // A restart ends the hold of a non-durable subscription at once, and must not fail all its transactions.
+        if (consumer.source().survivesRestart()) {
+            onRefused(consumer, consumer.deliveries().lostNonPersistentIds());
+        }
+    }
+
     private void noteRefused(ClientConsumer consumer, long deliveryId, boolean wasAcknowledged) {
         // The session is requeueing its unacknowledged deliveries anyway.
         if (wasAcknowledged || !flow.isRecovering()) {

@@ -193,6 +193,15 @@ final class UnsettledDeliveryRing {
         }
     }
 
+    /** Visits the ids of the deliveries whose numbers {@link #loseVolatile} has cleared. */
+    void forEachLostVolatile(LongConsumer visitor) {
+        for (long slot = head; slot < tail; slot++) {
+            if ((slots[at(slot) + 1] & ~ACKNOWLEDGED) == VOLATILE) {
+                visitor.accept(slots[at(slot)]);
+            }
+        }
+    }
+
     void forEachId(LongConsumer visitor) {
         for (long slot = head; slot < tail; slot++) {
             if (slots[at(slot) + 1] != HOLE) {
