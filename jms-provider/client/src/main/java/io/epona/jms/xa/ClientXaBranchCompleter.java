@@ -149,12 +149,15 @@ final class ClientXaBranchCompleter {
      */
     private XaResponse queryOutcome(XaResponse notFound) throws JMSException {
         if (requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK) {
-            boolean wasEmpty =
-                    requester.requests().request(BranchVerb.PREPARE, xid, 0).code() == XAResource.XA_RDONLY;
-            return wasEmpty
-                    ? XaResponse.OK
-                    : new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid);
-        } else if (shared.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)) {
+            // The prepare of an empty branch counts as a commit too. The broker may forget between the two requests.
+            XaResponse prepared = requester.requests().request(BranchVerb.PREPARE, xid, 0);
+            if (prepared.code() == XAResource.XA_RDONLY) {
+                return XaResponse.OK;
+            } else if (!prepared.isUnknownBranch()) {
+                return new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid);
+            }
+        }
+        if (shared.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)) {
             return XaResponse.hazard(xid);
         }
         return shared.wasRequested(xid, BranchVerb.PREPARE) ? notFound : XaResponse.OK;

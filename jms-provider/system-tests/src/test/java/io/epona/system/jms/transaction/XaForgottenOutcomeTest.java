@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -199,6 +200,25 @@ class XaForgottenOutcomeTest extends XaTest {
         commitUnheardAndEvict();
 
         assertUnknown(XAException.XA_HEURHAZ, () -> resource.commit(xid, true));
+    }
+
+    @Test
+    void shouldRollBackAnEmptyBranchThatIsForgottenWhileItsOutcomeIsQueried() throws Exception {
+        resource.start(xid, XAResource.TMNOFLAGS);
+        resource.end(xid, XAResource.TMSUCCESS);
+        assertEquals(XAResource.XA_RDONLY, other.getXAResource().prepare(xid));
+        AtomicInteger requests = new AtomicInteger();
+        proxy.rule((isToBroker, template, frame) -> {
+            // The client asks for a rollback, a commit and a prepare.
+            if (template == CompleteBranchDecoder.TEMPLATE_ID && requests.incrementAndGet() == 3) {
+                assertDoesNotThrow(() -> evict(xid));
+            }
+            return frame.limit();
+        });
+
+        resource.rollback(xid);
+
+        assertEquals(3, requests.get());
     }
 
     @Test
