@@ -184,6 +184,22 @@ class ReceiveTest {
     }
 
     @Test
+    void shouldFetchAgainForAnIdleListenerWithoutPrefetchAfterARecover() throws JMSException {
+        connection.close();
+        connection = new EponaConnectionFactory(broker.uri("prefetchMessages=0")).createConnection();
+        Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+        session.createConsumer(session.createQueue("orders")).setMessageListener(message -> {});
+        connection.start();
+        broker.awaitCount("ConsumerCredit consumer=1 messages=1", 1);
+        broker.deliver(1, 1);
+        broker.awaitCount("ConsumerCredit consumer=1 messages=1", 2);
+
+        session.recover();
+
+        broker.awaitCount("ConsumerCredit consumer=1 messages=1", 3);
+    }
+
+    @Test
     void shouldAcknowledgeLazilyAndAtTheLatestWhenClosing() throws JMSException {
         MessageConsumer consumer = consumer(Session.DUPS_OK_ACKNOWLEDGE);
         connection.start();

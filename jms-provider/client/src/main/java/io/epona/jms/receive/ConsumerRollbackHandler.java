@@ -60,6 +60,8 @@ public final class ConsumerRollbackHandler {
                 consumer.deliveries().releaseUnacknowledged();
             }
             flow.grant(consumer);
+            // A listener without prefetch gets no message until it asks for one again.
+            consumer.arrived();
         }
         lifecycle.forgetSettled();
         monitor.signalArrival();
