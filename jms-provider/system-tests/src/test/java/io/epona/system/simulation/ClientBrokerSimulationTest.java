@@ -158,12 +158,13 @@ class ClientBrokerSimulationTest {
 
     private void run(long seed, SimulationLog log, Consumer<String> trace) {
         log.setHealthy(Scenario.isHealthy(seed));
-        try {
-            new Simulation(seed, trace, occurred).run();
+        try (Simulation simulation = new Simulation(seed, trace, occurred)) {
+            simulation.run();
+            log.takeErrors().forEach(error -> failures.putIfAbsent(seed, new AssertionError("logged: " + error)));
         } catch (RuntimeException | AssertionError e) {
-            failures.put(seed, e);
+            failures.putIfAbsent(seed, e);
         }
-        log.takeErrors().forEach(error -> failures.putIfAbsent(seed, new AssertionError("logged: " + error)));
+        log.takeErrors();
         if (failures.containsKey(seed)) {
             LOGGER.warn("{}", summary(seed));
         }

@@ -50,14 +50,21 @@ final class FaultInjector {
     void start() {
         workload.setBeforeCall(() -> injectSoon(oneInCalls));
         network.onConnected(this::onConnected);
+        broker.onOutOfSpace(() -> {
+            workload.observer.count("broker out of space", "");
+            restart(Fault.FULL_DISK, SimulatedBroker.Stop.KILL, Failure.CRASH);
+        });
     }
 
-    /** Injects no further fault, and returns when the last one ends. */
-    long stop() {
+    /** Injects no further fault, and runs until the last one has ended. */
+    void stop() {
         isStopped = true;
         network.repair();
         broker.crashAtDiskOperation(0, null);
-        return endNs;
+        do {
+            // A disk that is still full may yet stop the broker.
+            scheduler.run(Math.max(0, endNs - scheduler.nowNs()));
+        } while (scheduler.nowNs() < endNs);
     }
 
     private void injectSoon(int oneIn) {
@@ -262,8 +269,11 @@ final class FaultInjector {
         broker.stop(how);
         workload.history.onBrokerFailure(failure);
         scheduler.after(downNs, () -> {
-            workload.observer.trace("broker starts");
-            broker.start();
+            // A graceful shutdown that runs out of space has scheduled two starts.
+            if (!broker.isRunning()) {
+                workload.observer.trace("broker starts");
+                broker.start();
+            }
         });
     }
 }

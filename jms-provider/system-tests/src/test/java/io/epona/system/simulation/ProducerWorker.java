@@ -45,7 +45,6 @@ final class ProducerWorker implements Worker {
     @Override
     public void work(RecordingSession session) throws JMSException {
         do {
-            remainingBursts--;
             Coroutine.delay(random.nextLong(VirtualScheduler.ms(random.nextInt(4) == 0 ? 500 : 5)));
             boolean isSent = sendBurst(session);
             if (isSent && random.nextInt(8) > 0) {
@@ -53,6 +52,9 @@ final class ProducerWorker implements Worker {
             } else {
                 session.rollBack();
             }
+            // Only now, because draining begins when all producers are done, and a commit may wait long for a full
+            // queue.
+            remainingBursts--;
         } while (!isDone() && session.isUsable() && random.nextInt(10) > 0);
     }
 

@@ -33,7 +33,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** One run: the applications of a scenario work under its faults, then everything is drained and the history checked. */
-final class Simulation {
+final class Simulation implements AutoCloseable {
     /** In virtual time; far more than all faults and timeouts of a run take together. */
     private static final long PHASE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);
 
@@ -92,7 +92,7 @@ final class Simulation {
             FaultInjector faults = new FaultInjector(workload, network, broker, machines);
             faults.start();
             await(producers, () -> producers.stream().allMatch(Worker::isDone));
-            scheduler.run(Math.max(0, faults.stop() - scheduler.nowNs()));
+            faults.stop();
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
             workload.startDraining();
@@ -101,8 +101,13 @@ final class Simulation {
         } finally {
             workload.observer.trace("end events=" + scheduler.eventCount());
             workload.observer.stopTracing();
-            scheduler.close();
         }
+    }
+
+    /** Frees threads and buffers. That runs code of killed processes, whose log lines mean nothing. */
+    @Override
+    public void close() {
+        scheduler.close();
     }
 
     private void setUp(ApplicationConnection connection) throws JMSException {

@@ -8,15 +8,18 @@ import io.epona.broker.transport.BrokerTransport;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SimulatedCrash;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.ErrorCode;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * The real transport, core and journal on a simulated loop and disk, as one broker or as the leader of a {@link
@@ -28,6 +31,8 @@ public final class SimulatedBroker {
 
     private static final long START_MS = 1_800_000_000_000L;
     private static final long MAX_PIPELINE_DELAY_NS = VirtualScheduler.ms(20);
+    private static final Pattern NO_SPACE =
+            Pattern.compile("No space left on device|cannot prepare a segment: .* usableSpace=(0|-\\d+)");
 
     private final VirtualScheduler scheduler;
     private final SimulatedNetwork network;
@@ -50,6 +55,10 @@ public final class SimulatedBroker {
     private int operationsUntilCrash;
     /** Null unless a crash waits for a disk operation. */
     private Runnable crash;
+
+    private Runnable outOfSpaceCrash;
+    /** The journal's end when it last took the disk for not full. */
+    private long positionWithRoom;
 
     /** How a broker's process ends. */
     public enum Stop {
@@ -101,7 +110,7 @@ public final class SimulatedBroker {
         loop = new SimulatedEventLoop(started, this::wakeWriter);
         transport = new BrokerTransport(loop, Budgets.UNLIMITED, false, cause -> {
             if (started.isAlive()) {
-                scheduler.fail(new AssertionError("broker has failed: " + cause, cause));
+                onFailed(cause);
             }
         });
         // A torn tail is copied before it is cleared, so the operator must free disk space.
@@ -111,6 +120,7 @@ public final class SimulatedBroker {
         } catch (JournalOpenException e) {
             throw new AssertionError("broker does not start: " + e, e);
         }
+        positionWithRoom = journal.appendPosition();
         transport.start(core);
         changeUsers(users);
         network.listen(PORT + node, transport.endpoint());
@@ -121,13 +131,37 @@ public final class SimulatedBroker {
         return journal;
     }
 
+    /** @param kill kills the broker when a full disk stops it */
+    public void onOutOfSpace(Runnable kill) {
+        outOfSpaceCrash = kill;
+    }
+
+    /**
+     * Only one failure is no bug: the reserve was incomplete, or too small for what the broker had accepted before it
+     * noticed the full disk. What it appends after that must be little.
+     */
+    private void onFailed(Throwable cause) {
+        long appendedWhileFull = journal.appendPosition() - positionWithRoom;
+        if (!isOutOfSpace(cause) || appendedWhileFull >= journal.segmentLength()) {
+            scheduler.fail(new AssertionError(
+                    "broker has failed: appendedWhileFull=" + appendedWhileFull + " " + cause, cause));
+            return;
+        }
+        outOfSpaceCrash.run();
+        throw new SimulatedCrash();
+    }
+
+    private static boolean isOutOfSpace(Throwable failure) {
+        return failure instanceof JournalFailedException
+                && failure.getCause() instanceof IOException cause
+                && NO_SPACE.matcher(cause.getMessage()).matches();
+    }
+
     /** A graceful stop also runs the broker's audit. */
     public void stop(Stop how) {
         crash = null;
         if (how == Stop.GRACEFUL) {
-            loop.runTasksAtOnce();
-            transport.stop(ErrorCode.BROKER_CLOSING, "");
-            journal.close();
+            shutDown();
         }
         network.kill(process, how == Stop.POWER_LOSS && scheduler.random().nextBoolean());
         if (how == Stop.POWER_LOSS) {
@@ -135,6 +169,16 @@ public final class SimulatedBroker {
         }
         if (cluster != null) {
             cluster.loseLeader(scheduler.random());
+        }
+    }
+
+    private void shutDown() {
+        loop.runTasksAtOnce();
+        try {
+            transport.stop(ErrorCode.BROKER_CLOSING, "");
+            journal.close();
+        } catch (SimulatedCrash e) {
+            assert !isRunning() : "a full disk has killed it meanwhile";
         }
     }
 
@@ -155,6 +199,9 @@ public final class SimulatedBroker {
     }
 
     private void wakeWriter() {
+        if (!journal.isFull()) {
+            positionWithRoom = journal.appendPosition();
+        }
         if (!isWriterDue) {
             isWriterDue = true;
             long stallNs = Math.max(0, diskStalledUntilNs - scheduler.nowNs());
