@@ -9,13 +9,27 @@ import io.epona.broker.replica.PeerClocks;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.store.EffectsSchemaVersions;
-import io.epona.cluster.NodeStateForJoin.Phase;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.health.PeerHealthMonitor;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.membership.ClusterJoinCoordinator;
+import io.epona.cluster.membership.ClusterMembershipRunner;
 import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.NodeFormatVersions;
+import io.epona.cluster.peer.NodeStateForJoin;
+import io.epona.cluster.peer.NodeStateForJoin.Phase;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerRequestServer;
+import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.progress.ReplicationStatus;
+import io.epona.cluster.raft.AeronErrorLogger;
+import io.epona.cluster.raft.RaftStatus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft consensus by Aeron Cluster. An {@link ClusterJoinCoordinator} decides when this node may start, a {@link ClusterMembershipRunner} runs Aeron until
+ * Raft consensus by Aeron Cluster. A {@link ClusterJoinCoordinator} decides when this node may start, a {@link ClusterMembershipRunner} runs Aeron until
  * the node stops or must resync, and a {@link PeerHealthMonitor} compares the node with the others meanwhile.
  */
 public final class AeronAgreement implements Agreement {
@@ -40,7 +54,7 @@ public final class AeronAgreement implements Agreement {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(AeronAgreement.class);
 
-    private final ClusterSettings settings;
+    private final NodeSettings settings;
     private final Supplier<Map<String, Integer>> commonSettings;
     private final ClusterSocketFactory network;
     private final PeerStatusPoller peers;
@@ -48,6 +62,7 @@ public final class AeronAgreement implements Agreement {
     private final PeerClockPoller clocks;
     private final ClusterNodeCounters counters = new ClusterNodeCounters();
     private final Self self = new Self();
+    private final AeronErrorLogger errors = new AeronErrorLogger(self::scrub, System::nanoTime);
 
     /** Held while the node's files are being checked or replaced. */
     private final Object admitting = new Object();
@@ -55,7 +70,7 @@ public final class AeronAgreement implements Agreement {
     // Null before the first admission
     private Closeable lock;
     private PeerRequestServer port;
-    private volatile ClusterNodeContext context;
+    private volatile NodeDataDirectories directory;
     private volatile PeerHealthMonitor watch;
     private volatile ClusterJoinCoordinator admission;
 
@@ -83,10 +98,10 @@ public final class AeronAgreement implements Agreement {
         requireJvmFlags();
         this.clock = clock;
         clocks = new PeerClockPoller(clock);
-        this.settings = settings;
+        this.settings = settings.forNode();
         this.commonSettings = commonSettings;
-        network = new ClusterSocketFactory(settings);
-        peers = new PeerStatusPoller(settings, network);
+        network = new ClusterSocketFactory(this.settings);
+        peers = new PeerStatusPoller(this.settings, network);
     }
 
     static void requireJvmFlags() {
@@ -103,12 +118,12 @@ public final class AeronAgreement implements Agreement {
         synchronized (admitting) {
             if (isClosed) {
                 throw new IOException("node was stopped");
-            } else if (context == null) {
+            } else if (directory == null) {
                 open(journal);
             } else {
                 closeMembership();
-                context.directory().open();
-                admission = new ClusterJoinCoordinator(context, () -> isClosed);
+                directory.open();
+                admission = new ClusterJoinCoordinator(settings, directory, peers, counters, () -> isClosed);
             }
             admission.run();
         }
@@ -116,17 +131,15 @@ public final class AeronAgreement implements Agreement {
 
     private void open(Path journal) throws IOException {
         lock = NodeDataDirectories.lock(settings.directory());
-        NodeDataDirectories directory = new NodeDataDirectories(settings.node(), settings.directory(), journal);
-        directory.open();
-        ClusterNodeContext opened = new ClusterNodeContext(
-                settings, directory, network, peers, new AeronErrorLogger(self::scrub, System::nanoTime), counters);
-        admission = new ClusterJoinCoordinator(opened, () -> isClosed);
-        watch = new PeerHealthMonitor(opened, self, commonSettings);
-        context = opened;
+        NodeDataDirectories opened = new NodeDataDirectories(settings.node(), settings.directory(), journal);
+        opened.open();
+        admission = new ClusterJoinCoordinator(settings, opened, peers, counters, () -> isClosed);
+        watch = new PeerHealthMonitor(settings, opened, peers, self, commonSettings);
+        directory = opened;
         port = PeerRequestServer.open(settings.own(), network, self);
         watch.start();
         for (int node = 0; node < settings.members().size(); node++) {
-            ClusterMember member = settings.members().get(node);
+            MemberEndpoints member = settings.members().get(node);
             if (node != settings.node()) {
                 clocks.start(node, () -> peers.connect(member));
             }
@@ -134,9 +147,7 @@ public final class AeronAgreement implements Agreement {
         if (!network.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(
                     "whoever reaches this node's cluster ports can read and change all messages; {}: member={}",
-                    settings.network().tls() == null
-                            ? "set cluster.tls.certificate"
-                            : "remove cluster.tls.required=false",
+                    settings.tls() == null ? "set cluster.tls.certificate" : "remove cluster.tls.required=false",
                     settings.own().text());
         }
     }
@@ -145,7 +156,8 @@ public final class AeronAgreement implements Agreement {
     public synchronized void join(Member member, long logPosition) {
         if (!isClosed) {
             // A new cluster should activate its effects version before clients arrive.
-            membership = new ClusterMembershipRunner(context, member, logPosition, watch::wake);
+            membership = new ClusterMembershipRunner(
+                    settings, directory, network, peers, errors, counters, member, logPosition, watch::wake);
             membership.start();
         }
     }
@@ -160,10 +172,10 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public boolean resync(NodeResyncRequiredException cause) {
-        if (isClosed || context == null || !context.directory().isMember()) {
+        if (isClosed || directory == null || !directory.isMember()) {
             return false;
         }
-        context.directory().requireResync(cause);
+        directory.requireResync(cause);
         self.membership().ifPresent(current -> current.resync(cause));
         return true;
     }
@@ -202,7 +214,7 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public Optional<ClusterView> view() {
-        NodeStatusReport own = context == null ? null : self.report(NodeStatusReport.Query.NONE);
+        NodeStatusReport own = directory == null ? null : self.report(NodeStatusReport.Query.NONE);
         List<ClusterView.Member> members = peers.members(own);
         long dropped =
                 network.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
@@ -232,12 +244,12 @@ public final class AeronAgreement implements Agreement {
                     watch.health(),
                     new NodeFormatVersions(EffectsSchemaVersions.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
-                    context.directory().clusterId(),
+                    directory.clusterId(),
                     raft.map(RaftStatus::log).orElseGet(() -> admission.isResyncing() ? admission.log() : null),
                     watch.alarm(),
                     new NodeStatusReport.Details(
                             raft.map(status -> status.endOf(query.term())).orElse(Long.MAX_VALUE),
-                            query.wantsDiskUsage() ? context.directory().diskUsage() : 0),
+                            query.wantsDiskUsage() ? directory.diskUsage() : 0),
                     raft.map(status -> status.replication(settings.node(), peers::answersProbes))
                             .orElse(ReplicationStatus.NONE));
         }
@@ -250,7 +262,7 @@ public final class AeronAgreement implements Agreement {
         }
 
         private Role roleWithoutAeron(Optional<ClusterMembershipRunner> joined) {
-            if (admission.isResyncing() || context.directory().resyncReason().isPresent()) {
+            if (admission.isResyncing() || directory.resyncReason().isPresent()) {
                 return Role.RESYNCING;
             }
             return joined.filter(ClusterMembershipRunner::isSuspended).isPresent() ? Role.DISK_FULL : Role.STARTING;

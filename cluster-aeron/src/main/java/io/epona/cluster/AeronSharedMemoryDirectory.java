@@ -1,6 +1,5 @@
 package io.epona.cluster;
 
-import io.aeron.CommonContext;
 import io.epona.cluster.files.NodeDataDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,13 +8,8 @@ import java.nio.file.Path;
 public final class AeronSharedMemoryDirectory {
     private AeronSharedMemoryDirectory() {}
 
-    /** The name is the same after a crash, so that a start replaces what was left. */
-    static String directory(ClusterMember node) {
-        return CommonContext.getAeronDirectoryName() + "-epona-" + node.port();
-    }
-
     /** Deletes the directory of a local node that was killed and will not restart. */
     public static void free(ClusterMember node) throws IOException {
-        NodeDataDirectories.delete(Path.of(directory(node)));
+        NodeDataDirectories.delete(Path.of(node.endpoints().aeronDirectory()));
     }
 }

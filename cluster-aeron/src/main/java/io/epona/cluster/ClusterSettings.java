@@ -1,12 +1,12 @@
 package io.epona.cluster;
 
+import io.epona.cluster.base.NodeSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The members of a cluster, and this node's place and settings in it.
@@ -30,12 +30,6 @@ public record ClusterSettings(
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 7;
     private static final int LAST_PORT = 65_535;
-
-    private static final int MAX_LOG_FILE_LENGTH = 64 << 20;
-    private static final int LOG_FILES = 8;
-
-    /** The disk must have room for this many Raft log files, or Aeron might fail in the middle of one. */
-    private static final int RESERVE_FILES = 4;
 
     /** With {@link NetworkSettings#DEFAULT}. */
     public ClusterSettings(
@@ -100,42 +94,19 @@ public record ClusterSettings(
     }
 
     private static String text(List<ClusterMember> members) {
-        return members.stream().map(ClusterMember::text).collect(Collectors.joining(","));
+        return members.stream().map(member -> member.endpoints().text()).collect(Collectors.joining(","));
     }
 
-    ClusterMember own() {
-        return members.get(node);
-    }
-
-    int quorum() {
-        return members.size() / 2 + 1;
-    }
-
-    int mtu() {
-        return network.mtuFor(members);
-    }
-
-    /** A power of two, and no shorter than a term buffer. */
-    int logFileLength() {
-        return (int) Math.max(
-                AeronAgentLauncher.LOG_TERM_LENGTH,
-                Math.min(MAX_LOG_FILE_LENGTH, Long.highestOneBit(logLength) / LOG_FILES));
-    }
-
-    /** With less free space a node's disk counts as full. */
-    long diskReserve() {
-        return (long) RESERVE_FILES * logFileLength();
-    }
-
-    /** Whether the nodes reach each other without a network. */
-    boolean isOnOneMachine() {
-        return members.stream().allMatch(ClusterMember::isLoopback);
-    }
-
-    /** The form that Aeron reads. */
-    String describe() {
-        return IntStream.range(0, members.size())
-                .mapToObj(number -> members.get(number).describe(number))
-                .collect(Collectors.joining("|"));
+    NodeSettings forNode() {
+        return new NodeSettings(
+                node,
+                members.stream().map(ClusterMember::endpoints).toList(),
+                directory,
+                logLength,
+                heartbeatTimeoutMs,
+                network.mtu(),
+                network.sourcePorts(),
+                network.tls(),
+                network.tls() != null && network.isTlsRequired());
     }
 }

@@ -4,6 +4,9 @@ import io.aeron.cluster.ClusterMember;
 import io.aeron.cluster.ClusterMembership;
 import io.aeron.cluster.ClusterTool;
 import io.aeron.exceptions.AeronException;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.peer.NodeFormatVersions;
+import io.epona.cluster.peer.PeerConnection;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +34,7 @@ public record ClusterStatus(int node, int leader, List<Member> members) {
     public record Member(int number, String address, long term, long logPosition, long silentMs) {
         /** Asks the node for its effects versions; empty if it does not respond within 1.5 s. */
         public Optional<NodeFormatVersions> askFormat() {
-            return PeerConnection.format(io.epona.cluster.ClusterMember.ofConsensusEndpoint(address));
+            return PeerConnection.format(MemberEndpoints.ofConsensusEndpoint(address));
         }
     }
 

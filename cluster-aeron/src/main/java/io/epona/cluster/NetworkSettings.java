@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterUdpSourcePorts;
 import io.epona.protocol.tls.TlsFiles;
@@ -18,13 +19,11 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
     public static final NetworkSettings DEFAULT = new NetworkSettings(0, "", null, true);
 
     /** The buffer size that each of Aeron's sockets requests, in bytes. */
-    public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
+    public static final int SOCKET_BUFFER_LENGTH = NodeSettings.SOCKET_BUFFER_LENGTH;
 
     private static final int MIN_MTU = 512;
     private static final int MAX_MTU = 8_192;
     private static final int FRAME_ALIGNMENT = 32;
-    private static final int NETWORK_MTU = 1_408;
-    private static final int LOOPBACK_MTU = 8_192;
 
     /** Validates the whole. */
     public NetworkSettings {
@@ -40,7 +39,8 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
 
     /** The largest frame of a new Raft log of these members. */
     public int mtuFor(List<ClusterMember> members) {
-        return mtu != 0 ? mtu : members.stream().allMatch(ClusterMember::isLoopback) ? LOOPBACK_MTU : NETWORK_MTU;
+        return NodeSettings.mtu(
+                mtu, members.stream().map(ClusterMember::endpoints).toList());
     }
 
     /** The length of the datagram that carries such a frame. */

@@ -10,6 +10,7 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.aeron.cluster.ConsensusModule;
 import io.epona.broker.replica.Place;
+import io.epona.cluster.raft.AeronNodeLifecycle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -4,9 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.cluster.NodeStateForJoin.Phase;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.membership.ClusterJoinCoordinator;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.ClusterNodeHealth;
+import io.epona.cluster.peer.NodeFormatVersions;
+import io.epona.cluster.peer.NodeStateForJoin;
+import io.epona.cluster.peer.NodeStateForJoin.Phase;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerRequestServer;
+import io.epona.cluster.peer.PeerStatusPoller;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -41,29 +52,31 @@ class ClusterJoinCoordinatorTest {
         CloseHelper.closeAll(opened);
     }
 
-    private ClusterSettings settings(int node) {
+    private NodeSettings settings(int node) {
         return new ClusterSettings(
-                node, members, directory.resolve("node" + node + "/cluster"), ClusterSettings.MIN_LOG_LENGTH, 1_000);
+                        node,
+                        members,
+                        directory.resolve("node" + node + "/cluster"),
+                        ClusterSettings.MIN_LOG_LENGTH,
+                        1_000)
+                .forNode();
     }
 
     private ClusterJoinCoordinator admission(int node) throws IOException {
-        ClusterSettings settings = settings(node);
+        NodeSettings settings = settings(node);
         NodeDataDirectories files =
                 new NodeDataDirectories(node, settings.directory(), directory.resolve("node" + node + "/journal"));
         files.open();
         ClusterSocketFactory network = new ClusterSocketFactory(settings);
         PeerStatusPoller peers = new PeerStatusPoller(settings, network);
         opened.add(peers);
-        AeronErrorLogger errors = new AeronErrorLogger(() -> {}, System::nanoTime);
-        return new ClusterJoinCoordinator(
-                new ClusterNodeContext(settings, files, network, peers, errors, new ClusterNodeCounters()),
-                () -> false);
+        return new ClusterJoinCoordinator(settings, files, peers, new ClusterNodeCounters(), () -> false);
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
     private void open(int node, NodeStateForJoin state) throws IOException {
         opened.add(PeerRequestServer.open(
-                members.get(node), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
+                settings(node).own(), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
                     @Override
                     public NodeStatusReport report(NodeStatusReport.Query query) {
                         return NodeStatusReport.ofEarlierRelease(
@@ -144,6 +157,8 @@ class ClusterJoinCoordinatorTest {
                 assertEquals(-1, new DataInputStream(caller.getInputStream()).read());
             }
         }
-        assertEquals(Optional.of(NodeFormatVersions.BASELINE), PeerConnection.format(members.get(1)));
+        assertEquals(
+                Optional.of(NodeFormatVersions.BASELINE),
+                PeerConnection.format(settings(1).own()));
     }
 }

@@ -31,7 +31,7 @@ class ClusterSettingsTest {
         assertEquals(
                 "0,localhost:7670,a:7671,a:7672,a:7673,a:7674|1,localhost:7670,b:7671,b:7672,b:7673,b:7674"
                         + "|2,localhost:1,a:2,a:3,a:4,a:5",
-                settings(1, "a:7670,b:7670,a:1").describe());
+                settings(1, "a:7670,b:7670,a:1").forNode().describe());
     }
 
     @ParameterizedTest

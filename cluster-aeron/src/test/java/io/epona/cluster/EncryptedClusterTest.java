@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.InterNodeTls;
 import io.epona.cluster.net.UdpReachabilityProbe;
+import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
@@ -86,10 +89,11 @@ class EncryptedClusterTest {
 
     private static void assertNoFilesFor(LocalCluster cluster, NetworkSettings caller) {
         cluster.setNetwork(caller);
-        ClusterSocketFactory network = new ClusterSocketFactory(cluster.settings(1));
+        ClusterSocketFactory network =
+                new ClusterSocketFactory(cluster.settings(1).forNode());
         assertThrows(IOException.class, () -> {
-            try (PeerConnection call =
-                    new PeerConnection(network.connect(cluster.settings(0).own()))) {
+            try (PeerConnection call = new PeerConnection(
+                    network.connect(cluster.settings(0).forNode().own()))) {
                 call.request(PeerRequestServer.ASK_FILES).readInt();
             }
         });
@@ -97,8 +101,8 @@ class EncryptedClusterTest {
 
     private static void assertDropsAPlainDatagram(LocalCluster cluster) throws IOException {
         long before = cluster.view(0).counters().droppedDatagrams();
-        InetSocketAddress consensus =
-                new InetSocketAddress("127.0.0.1", cluster.settings(0).own().port() + 1);
+        InetSocketAddress consensus = new InetSocketAddress(
+                "127.0.0.1", cluster.settings(0).forNode().own().port() + 1);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.send(new DatagramPacket(new byte[64], 64, consensus));
         }

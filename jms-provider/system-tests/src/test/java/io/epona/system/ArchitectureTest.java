@@ -130,6 +130,34 @@ class ArchitectureTest {
     }
 
     @Test
+    void shouldKeepTheClustersSubsystemsInTheirLayers() {
+        checkCluster("base");
+        checkCluster("clock");
+        checkCluster("log");
+        checkCluster("files", "log");
+        checkCluster("net", "base");
+        checkCluster("progress", "net");
+        checkCluster("peer", "base", "clock", "log", "files", "net", "progress");
+        checkCluster("raft", "base", "clock", "log", "files", "net", "progress");
+        checkCluster("membership", "base", "log", "files", "net", "progress", "peer", "raft");
+        checkCluster("health", "base", "clock", "log", "files", "progress", "peer", "raft", "membership");
+    }
+
+    /** Among the cluster's packages, the subsystem may use only those named, and never the root. */
+    private static void checkCluster(String subsystem, String... lower) {
+        String root = "io.epona.cluster.";
+        String[] allowed = Stream.concat(Stream.of(subsystem), Stream.of(lower))
+                .map(name -> root + name)
+                .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(root + subsystem)
+                .should()
+                .dependOnClassesThat(resideInAPackage(root + ".").and(not(resideInAnyPackage(allowed))))
+                .check(epona);
+    }
+
+    @Test
     void shouldHaveNoMutableStatics() {
         check(fields().that()
                 .areStatic()

@@ -2,7 +2,7 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
-import io.epona.cluster.NodeFormatVersions;
+import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.server.monitor.ClusterStatusJsonFields;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;

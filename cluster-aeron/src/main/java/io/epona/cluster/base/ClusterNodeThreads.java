@@ -1,0 +1,27 @@
+package io.epona.cluster.base;
+
+/** Starts and awaits the threads of a node. */
+public final class ClusterNodeThreads {
+    private ClusterNodeThreads() {}
+
+    public static Thread daemon(String name, Runnable work) {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Waits despite an interrupt, since the thread's files are the next owner's afterwards. */
+    public static void join(Thread thread) {
+        boolean wasInterrupted = false;
+        while (thread.isAlive() && thread != Thread.currentThread()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.epona.cluster.base;
+
+import io.aeron.CommonContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.stream.IntStream;
+
+/**
+ * What a member uses each of its ports for.
+ *
+ * @param port the first of {@link #PORTS} consecutive ports
+ */
+public record MemberEndpoints(String host, int port) {
+    public static final int PORTS = 5;
+
+    private static final int CONSENSUS = 1;
+    private static final int LOG = 2;
+    private static final int CATCH_UP = 3;
+    private static final int ARCHIVE = 4;
+
+    /** The member with this {@code HOST:PORT} for consensus, as Aeron reports it. */
+    public static MemberEndpoints ofConsensusEndpoint(String endpoint) {
+        int colon = endpoint.lastIndexOf(':');
+        return new MemberEndpoints(
+                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)) - CONSENSUS);
+    }
+
+    /** As it is configured. */
+    public String text() {
+        return host + ":" + port;
+    }
+
+    /** How Aeron names the node. The first endpoint is unused, but nodes of all releases compare this text. */
+    String describe(int number) {
+        return number + ",localhost:" + port + "," + consensus() + "," + endpoint(LOG) + "," + endpoint(CATCH_UP) + ","
+                + archive();
+    }
+
+    /** Whether a {@code HOST:PORT} is one of this member's. */
+    public boolean hasEndpoint(String endpoint) {
+        return IntStream.range(0, PORTS).mapToObj(this::endpoint).anyMatch(endpoint::equals);
+    }
+
+    boolean isLoopback() {
+        InetAddress address = new InetSocketAddress(host, port).getAddress();
+        return address != null && address.isLoopbackAddress();
+    }
+
+    public String consensus() {
+        return endpoint(CONSENSUS);
+    }
+
+    public String archive() {
+        return endpoint(ARCHIVE);
+    }
+
+    /** Aeron's shared memory. The name is the same after a crash, so that a start replaces what was left. */
+    public String aeronDirectory() {
+        return CommonContext.getAeronDirectoryName() + "-epona-" + port;
+    }
+
+    private String endpoint(int offset) {
+        return host + ":" + (port + offset);
+    }
+}

@@ -1,0 +1,142 @@
+package io.epona.cluster.health;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.clock.ClockOffsetMonitor;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.peer.ClusterNodeHealth;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Polls the other members twice a second, on a thread of its own, and acts on what the Raft log does not carry. */
+public final class PeerHealthMonitor implements AutoCloseable {
+    static final long INTERVAL_MS = 500;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerHealthMonitor.class);
+
+    private final NodeDataDirectories directory;
+    private final PeerStatusPoller peers;
+    private final Node node;
+    private final Supplier<Map<String, Integer>> commonSettings;
+    private final Thread thread = ClusterNodeThreads.daemon("epona-cluster-watch", this::run);
+    private final NodeDiskSpaceMonitor disk;
+    private final ReplicaConsistencyChecker checks;
+    private final FormatVersionNegotiator formats;
+    private final ClusterWarningLogger warnings = new ClusterWarningLogger();
+    private final ClockOffsetMonitor clockOffset = new ClockOffsetMonitor();
+    private final ChangedConditionLogger trouble = new ChangedConditionLogger();
+    private volatile ClusterNodeHealth health = ClusterNodeHealth.UNKNOWN;
+    private volatile String alarm = "";
+    private volatile boolean isClosed;
+
+    /** The node that is watched. Any thread. */
+    public interface Node {
+        /** Empty while it waits for its admission or opens its journal. */
+        Optional<ClusterMembershipRunner> membership();
+
+        NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
+
+        Optional<ClusterView> view();
+    }
+
+    /** @param commonSettings for each key that must be the same on all nodes, a hash of its value */
+    public PeerHealthMonitor(
+            NodeSettings settings,
+            NodeDataDirectories directory,
+            PeerStatusPoller peers,
+            Node node,
+            Supplier<Map<String, Integer>> commonSettings) {
+        this.directory = directory;
+        this.peers = peers;
+        this.node = node;
+        this.commonSettings = commonSettings;
+        disk = new NodeDiskSpaceMonitor(settings, directory);
+        checks = new ReplicaConsistencyChecker(settings, directory);
+        formats = new FormatVersionNegotiator(settings);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Starts the next round at once. */
+    public void wake() {
+        LockSupport.unpark(thread);
+    }
+
+    public ClusterNodeHealth health() {
+        return health;
+    }
+
+    /** See {@link ClusterView.Member#alarm}. */
+    public String alarm() {
+        return alarm;
+    }
+
+    /** Why the cluster takes no more messages; empty if it does. */
+    public String shortage() {
+        return disk.shortage();
+    }
+
+    private void run() {
+        while (!isClosed) {
+            try {
+                round();
+                trouble.end();
+            } catch (IOException | RuntimeException e) {
+                if (!isClosed && trouble.isDue(e.toString())) {
+                    LOGGER.warn("state of this node is not known: cause={}", e.toString());
+                }
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
+        }
+    }
+
+    private void round() throws IOException {
+        health = disk.measure(commonSettings.get());
+        alarm = directory.alarm();
+        Optional<ClusterMembershipRunner> current = node.membership();
+        LastCommittedJournalBatch head =
+                current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
+        List<NodeStatusReport> reports =
+                peers.poll(new NodeStatusReport.Query(head.batchId().term(), disk.isSuspended()));
+        NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
+        ClusterView view = node.view().orElseThrow();
+        warnings.run(view, own, reports, peers.missing());
+        if (current.isEmpty() || !current.equals(node.membership()) || isClosed) {
+            return;
+        }
+        ClusterMembershipRunner membership = current.get();
+        if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
+            membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
+        }
+        if (clockOffset.run(view, System.nanoTime())) {
+            membership.stepDown();
+        }
+        disk.run(membership, own, reports, view);
+        checks.run(membership, head, reports, view);
+        directory.remember(head.clusterId());
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        wake();
+        ClusterNodeThreads.join(thread);
+    }
+}

@@ -1,0 +1,160 @@
+package io.epona.cluster.health;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.membership.ClusterJoinCoordinator;
+import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.raft.RaftStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares a participating node with the reports of the others, and restarts or resyncs it if it cannot follow. For one thread. */
+final class ReplicaConsistencyChecker {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaConsistencyChecker.class);
+    private static final long MIN_STALL_MS = 10_000;
+    private static final long MIN_SILENCE_MS = 5_000;
+    private static final int STALL_HEARTBEATS = 8;
+
+    /** Two nodes that find damage at the same moment must not both leave. */
+    private static final long TURN_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final NodeSettings settings;
+    private final NodeDataDirectories directory;
+    private final long stallNs;
+    private long progress;
+    private long progressNs = System.nanoTime();
+    private long sparedSinceNs = System.nanoTime();
+    private long steppedDownNs = System.nanoTime();
+    private int stalls;
+    private RaftStatus lastStatus;
+    private int silentRounds;
+
+    ReplicaConsistencyChecker(NodeSettings settings, NodeDataDirectories directory) {
+        this.settings = settings;
+        this.directory = directory;
+        long stallMs = Math.max(MIN_STALL_MS, (long) STALL_HEARTBEATS * settings.heartbeatTimeoutMs());
+        stallNs = TimeUnit.MILLISECONDS.toNanos(stallMs) + settings.node() * TURN_NS;
+    }
+
+    /** @param head as it was when the reports were asked for */
+    void run(
+            ClusterMembershipRunner membership,
+            LastCommittedJournalBatch head,
+            List<NodeStatusReport> reports,
+            ClusterView view) {
+        Optional<RaftStatus> status = membership.status();
+        try {
+            ClusterJoinCoordinator.foreignMembers(settings, directory, reports);
+            if (status.isPresent()) {
+                watchRaftThread(membership, status.get());
+                ClusterMembershipRunner.requireCommitted(head, reports);
+                requireReachableLog(status.get(), reports);
+                repairLatentDamage(membership, view);
+            }
+            watchProgress(membership, status, reports);
+        } catch (NodeResyncRequiredException e) {
+            membership.resync(e);
+        } catch (IOException e) {
+            membership.fail(e);
+        }
+    }
+
+    /**
+     * Some of Aeron's waits have no deadline. A leader that hangs in one keeps its clients from the next leader. Rounds are counted
+     * instead of time, which also passes while the process is paused.
+     */
+    private void watchRaftThread(ClusterMembershipRunner membership, RaftStatus status) {
+        silentRounds = status == lastStatus && !membership.isApplying() ? silentRounds + 1 : 0;
+        lastStatus = status;
+        long limitMs = Math.max(MIN_SILENCE_MS, 2L * settings.heartbeatTimeoutMs());
+        if (silentRounds == limitMs / PeerHealthMonitor.INTERVAL_MS) {
+            LOGGER.error("Raft thread is blocked, and is restarted: at={}", membership.raftStack());
+            membership.restart();
+        }
+    }
+
+    /** Aeron would ask for ever for what the leader, or the only node that could become it, has purged. */
+    private static void requireReachableLog(RaftStatus own, List<NodeStatusReport> reports) {
+        if (own.role() != Role.ELECTING) {
+            return;
+        }
+        Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports);
+        List<NodeStatusReport> sources = leader.map(List::of)
+                .orElseGet(() -> reports.stream()
+                        .filter(other -> other.isParticipating()
+                                && other.log() != null
+                                && other.log().end() > own.log().end())
+                        .toList());
+        if (!sources.isEmpty()
+                && sources.stream()
+                        .allMatch(other -> other.state().logStart() > own.log().end())) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.LEFT_BEHIND,
+                    "node was away for longer than the others keep their log: logEnd="
+                            + own.log().end() + " other=" + sources.get(0).node() + " logStart="
+                            + sources.get(0).state().logStart());
+        }
+    }
+
+    private void repairLatentDamage(ClusterMembershipRunner membership, ClusterView view) {
+        long nowNs = System.nanoTime();
+        Optional<NodeResyncRequiredException> damage = membership.scrub().damage();
+        if (damage.isEmpty() || !view.canStop(view.node())) {
+            sparedSinceNs = nowNs;
+        } else if (nowNs - sparedSinceNs > view.node() * TURN_NS) {
+            throw damage.get();
+        }
+        // A follower may be unable to catch up from the damaged log, and can from another leader's.
+        boolean isInTheWay = damage.isPresent()
+                && view.self().role() == Role.LEADER
+                && view.members().stream().anyMatch(member -> member.role() == Role.ELECTING);
+        if (!isInTheWay) {
+            steppedDownNs = nowNs;
+        } else if (nowNs - steppedDownNs > TURN_NS) {
+            steppedDownNs = nowNs;
+            membership.stepDown();
+        }
+    }
+
+    /** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. */
+    private void watchProgress(
+            ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
+        long nowNs = System.nanoTime();
+        long position = Math.max(
+                membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
+        boolean isHealthy = status.filter(own -> own.role().isHealthy()).isPresent();
+        boolean isQuorumThere =
+                reports.stream().filter(NodeStatusReport::isParticipating).count() + 1 >= settings.quorum();
+        stalls = isHealthy ? 0 : stalls;
+        if (isHealthy
+                || position != progress
+                || !isQuorumThere
+                || membership.isApplying()
+                || membership.isSuspended()) {
+            progress = position;
+            progressNs = nowNs;
+        } else if (nowNs - progressNs > stallNs * Math.max(1, Math.min(stalls, STALL_HEARTBEATS))) {
+            progressNs = nowNs;
+            if (PeerStatusPoller.leader(reports).isPresent() && ++stalls == 2) {
+                throw new NodeResyncRequiredException(
+                        NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
+            }
+            LOGGER.warn(
+                    "node makes no progress although a quorum responds, and restarts replication; if this repeats, check"
+                            + " with epona doctor that UDP passes between the nodes: logEnd={}",
+                    position);
+            membership.restart();
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.OfflineReplicationApplier;
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.broker.replica.ResyncPinnedJournal;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.peer.NodeStateForJoin;
+import io.epona.cluster.peer.NodeStateForJoin.Phase;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.journal.JournalOpenException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a node may start Aeron: at once if its own files are sound, or after a {@link Resync} if they are lost
+ * or unfit. If no node has participated before, the cluster is new, and all nodes start together. Not thread-safe,
+ * except where stated.
+ */
+public final class ClusterJoinCoordinator {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterJoinCoordinator.class);
+    private static final long NEW_CLUSTER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final NodeSettings settings;
+    private final NodeDataDirectories directory;
+    private final PeerStatusPoller peers;
+    private final Resync resync;
+    private final BooleanSupplier isClosed;
+    private final long startNs = System.nanoTime();
+    private final ChangedConditionLogger waiting = new ChangedConditionLogger();
+    private volatile Phase phase;
+    private volatile long journalId;
+    private volatile boolean isResyncing;
+    private volatile boolean isOrigin;
+
+    public ClusterJoinCoordinator(
+            NodeSettings settings,
+            NodeDataDirectories directory,
+            PeerStatusPoller peers,
+            ClusterNodeCounters counters,
+            BooleanSupplier isClosed)
+            throws IOException {
+        this.settings = settings;
+        this.directory = directory;
+        this.peers = peers;
+        this.isClosed = isClosed;
+        resync = new Resync(settings, directory, peers, counters, isClosed);
+        phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
+        // Before the others can ask, or they would start a new cluster without this journal.
+        journalId =
+                directory.isMember() ? ResyncJournalFile.NO_JOURNAL : ResyncJournalFile.journalId(directory.journal());
+    }
+
+    /**
+     * The state reported to peers while Aeron is not running. Any thread.
+     *
+     * @param hasHistory whether the node has applied entries since it was admitted
+     */
+    public NodeStateForJoin state(boolean hasHistory) {
+        return new NodeStateForJoin(
+                settings.node(), settings.describe(), hasHistory ? Phase.FOLLOWS : phase, journalId, -1, 0, 0);
+    }
+
+    /** Any thread. */
+    public boolean isResyncing() {
+        return isResyncing;
+    }
+
+    /** The Raft log of a node that waits for a resync; null if it has none that it can trust. Any thread. */
+    public RaftLogExtent log() {
+        return resync.ownLog();
+    }
+
+    /** The journal from which a new cluster starts, for the other nodes. Any thread. */
+    public ResyncPinnedFiles pinOrigin() throws IOException {
+        if (!isOrigin) {
+            throw new IOException("node has no files to give");
+        }
+        return ResyncPinnedFiles.of(
+                new ResyncPinnedJournal(ResyncJournalFile.ofJournal(directory.journal(), Long.MAX_VALUE), () -> true));
+    }
+
+    /** Blocks until the node may start. */
+    public void run() throws IOException {
+        boolean isMember = directory.isMember();
+        while (!isClosed.getAsBoolean()) {
+            List<NodeStatusReport> others = peers.poll(NodeStatusReport.Query.NONE);
+            boolean isNewCluster = !isMember
+                    && others.stream().noneMatch(other -> other.state().phase().hasPast());
+            checkMembers(others, isMember);
+            if (isNewCluster ? mayBootstrap(others) : mayRejoin(others, isMember)) {
+                phase = isNewCluster ? Phase.READY : Phase.FOLLOWS;
+                isResyncing = false;
+                return;
+            }
+            LockSupport.parkNanos(isNewCluster ? NEW_CLUSTER_PAUSE_NS : PAUSE_NS);
+        }
+        throw new IOException("node was stopped while it waited for the others");
+    }
+
+    /** A member only logs a contradiction: the other node may be the one that is wrong, and this one be needed. */
+    private void checkMembers(List<NodeStatusReport> others, boolean isMember) throws IOException {
+        Optional<String> problem = others.stream()
+                .filter(other -> !other.state().members().equals(settings.describe()))
+                .findFirst()
+                .map(other -> "nodes differ in cluster.members, which must be the same on all: other=" + other.node()
+                        + " there=" + other.state().members() + " here=" + settings.describe());
+        List<Integer> numbers = others.stream().map(NodeStatusReport::node).toList();
+        if (problem.isEmpty()
+                && (numbers.contains(settings.node()) || Set.copyOf(numbers).size() < numbers.size())) {
+            problem = Optional.of("two nodes have one number, each needs a cluster.node of its own: cluster.node="
+                    + settings.node() + " others=" + numbers);
+        }
+        if (problem.isPresent() && !isMember) {
+            throw new IOException(problem.get());
+        }
+        problem.filter(waiting::isDue).ifPresent(LOGGER::error);
+    }
+
+    /**
+     * The participating members that belong to another cluster. This node must not vote with them.
+     *
+     * @throws IOException if a quorum does, so that this node's directory is the wrong one
+     */
+    public static List<NodeStatusReport> foreignMembers(
+            NodeSettings settings, NodeDataDirectories directory, List<NodeStatusReport> others) throws IOException {
+        long own = directory.clusterId();
+        List<NodeStatusReport> strangers = others.stream()
+                .filter(other -> own != 0 && other.clusterId() != 0 && other.clusterId() != own)
+                .toList();
+        if (strangers.size() >= settings.quorum()) {
+            throw new IOException(
+                    "this directory belongs to another cluster; start the node with an empty one: directory="
+                            + settings.directory().getParent() + " clusterId=" + Long.toHexString(own)
+                            + " others="
+                            + Long.toHexString(strangers.get(0).clusterId()));
+        }
+        return strangers.stream().filter(NodeStatusReport::isParticipating).toList();
+    }
+
+    private boolean mayRejoin(List<NodeStatusReport> others, boolean isMember) throws IOException {
+        if (!isMember && journalId != ResyncJournalFile.NO_JOURNAL) {
+            throw new IOException("this directory has the messages of a broker that is no part of the cluster;"
+                    + " start the node with an empty one: cluster.node=" + settings.node());
+        }
+        List<NodeStatusReport> strangers = foreignMembers(settings, directory, others);
+        if (!strangers.isEmpty()) {
+            report("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
+            return false;
+        } else if (isMember && directory.resyncReason().isEmpty()) {
+            return true;
+        }
+        isResyncing = true;
+        if (resync.attempt(others)) {
+            return true;
+        } else if (PeerStatusPoller.leader(others).isEmpty()) {
+            report(
+                    "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
+                            + " before it may join; if a majority has lost its data, recover with epona cluster detach",
+                    others);
+        }
+        return false;
+    }
+
+    private boolean mayBootstrap(List<NodeStatusReport> others) throws IOException {
+        if (others.size() < settings.members().size() - 1) {
+            report(
+                    journalId == ResyncJournalFile.NO_JOURNAL
+                            ? "node waits, since it has no data: it may begin with all others, or while a majority of them serves"
+                            : "node waits for all others, to start a new cluster with its messages",
+                    others);
+            return false;
+        }
+        Optional<NodeStatusReport> origin = others.stream()
+                .filter(other -> other.state().journalId() != ResyncJournalFile.NO_JOURNAL)
+                .findFirst();
+        if (origin.isPresent() && journalId == ResyncJournalFile.NO_JOURNAL) {
+            if (origin.get().state().phase() != Phase.READY || !resync.copyOrigin(origin.get())) {
+                return false;
+            }
+            journalId = ResyncJournalFile.journalId(directory.journal());
+        } else if (origin.isPresent() && origin.get().state().journalId() != journalId) {
+            throw new IOException(
+                    "nodes have the messages of different brokers, at most one may have some: cluster.node="
+                            + settings.node() + " other=" + origin.get().node());
+        } else if (phase == Phase.NEW && journalId != ResyncJournalFile.NO_JOURNAL) {
+            restartHistory();
+        }
+        isOrigin = journalId != ResyncJournalFile.NO_JOURNAL;
+        boolean areReady = phase == Phase.READY
+                && others.stream().allMatch(other -> other.state().phase() == Phase.READY);
+        phase = Phase.READY;
+        if (areReady) {
+            isOrigin = false;
+            directory.claim();
+        }
+        return areReady;
+    }
+
+    /** Makes a single broker's journal the initial state of a new cluster. */
+    private void restartHistory() throws IOException {
+        try (OfflineReplicationApplier replica = new OfflineReplicationApplier(directory.journal())) {
+            replica.restartHistory();
+        } catch (JournalOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void report(String what, List<NodeStatusReport> others) {
+        if (System.nanoTime() - startNs >= QUIET_NS && waiting.isDue(what + peers.missing())) {
+            LOGGER.warn("{}: answering={} missing={}", what, others.size(), peers.missing());
+        }
+    }
+}

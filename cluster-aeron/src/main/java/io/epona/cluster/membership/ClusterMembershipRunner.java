@@ -1,0 +1,402 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.Place;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftSnapshotPolicy;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.raft.AeronErrorLogger;
+import io.epona.cluster.raft.AeronNodeLifecycle;
+import io.epona.cluster.raft.RaftCommittedEventQueue;
+import io.epona.cluster.raft.RaftStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's participation in its cluster, from its join until it stops or leaves to resync. One thread applies committed
+ * events to the {@link Agreement.Member}, which may block it, and restarts Aeron when needed. The methods are
+ * thread-safe.
+ */
+public final class ClusterMembershipRunner implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterMembershipRunner.class);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RESTART_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long a node that has stepped down waits for the others to elect one of them. */
+    private static final long STEP_DOWN_LIMIT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final NodeSettings settings;
+    private final NodeDataDirectories directory;
+    private final ClusterSocketFactory network;
+    private final PeerStatusPoller peers;
+    private final AeronErrorLogger errors;
+    private final ClusterNodeCounters counters;
+    private final Agreement.Member member;
+    private final Runnable onElected;
+    private final ReplicaCorruptionScanner scrub;
+    private final Thread thread = new Thread(this::run, "epona-agreement");
+    private final ChangedConditionLogger obstacle = new ChangedConditionLogger();
+    private RaftSnapshotPolicy upkeep;
+    private long leadingTerm = AeronNodeLifecycle.NOT_LEADER;
+    private long syncedLogPosition;
+    private boolean hasStarted;
+
+    /** Null while Aeron is not running. */
+    private volatile AeronNodeLifecycle node;
+
+    private volatile RaftLogExtent lastLog = RaftLogExtent.EMPTY;
+    private volatile long logPosition;
+    private volatile boolean isRestartDue;
+    private volatile boolean isStepDownDue;
+    private volatile boolean isSuspended;
+    private volatile boolean isClosing;
+    private volatile boolean isParked;
+    private volatile IOException failure;
+
+    /** @param logPosition how far the journal reaches, which its recovery has synced */
+    public ClusterMembershipRunner(
+            NodeSettings settings,
+            NodeDataDirectories directory,
+            ClusterSocketFactory network,
+            PeerStatusPoller peers,
+            AeronErrorLogger errors,
+            ClusterNodeCounters counters,
+            Agreement.Member member,
+            long logPosition,
+            Runnable onElected) {
+        this.settings = settings;
+        this.directory = directory;
+        this.network = network;
+        this.peers = peers;
+        this.errors = errors;
+        this.counters = counters;
+        this.member = member;
+        this.logPosition = logPosition;
+        this.onElected = onElected;
+        syncedLogPosition = logPosition;
+        scrub = new ReplicaCorruptionScanner(settings, directory, this::status, member.scrubRate());
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    public Agreement.Member member() {
+        return member;
+    }
+
+    public ReplicaCorruptionScanner scrub() {
+        return scrub;
+    }
+
+    /** How far the journal reaches in the Raft log. */
+    public long logPosition() {
+        return logPosition;
+    }
+
+    /** The Raft log as it was when Aeron last started or stopped. */
+    public RaftLogExtent lastLog() {
+        return lastLog;
+    }
+
+    public boolean hasHistory() {
+        return logPosition > 0;
+    }
+
+    /** Empty while Aeron is not running. */
+    public Optional<RaftStatus> status() {
+        AeronNodeLifecycle current = node;
+        return current == null || current.hasEnded() ? Optional.empty() : Optional.of(current.status());
+    }
+
+    /** Whether committed batches wait for the journal, so that the log stands still for a local reason. */
+    public boolean isApplying() {
+        AeronNodeLifecycle current = node;
+        return current != null && !current.events().isEmpty();
+    }
+
+    public boolean isStalled(long durationMs) {
+        AeronNodeLifecycle current = node;
+        return current != null && current.isStalled(durationMs);
+    }
+
+    /** Where the Raft thread is, for the log. */
+    public List<StackTraceElement> raftStack() {
+        AeronNodeLifecycle current = node;
+        return current == null ? List.of() : current.stack();
+    }
+
+    public void propose(Place place, byte[] batch) {
+        AeronNodeLifecycle current = node;
+        if (current != null) {
+            current.propose(place, batch);
+        }
+    }
+
+    /** The journal first, so that the Raft log reaches at least as far. */
+    public ResyncPinnedFiles pin() throws IOException {
+        AeronNodeLifecycle current = node;
+        if (current == null) {
+            throw new IOException("node does not take part in the cluster");
+        }
+        ResyncPinnedFiles journal = ResyncPinnedFiles.of(member.pinJournal());
+        try {
+            return current.pin().and(journal);
+        } catch (IOException e) {
+            journal.release().getAsBoolean();
+            throw e;
+        }
+    }
+
+    public void restart() {
+        isRestartDue = true;
+        LockSupport.unpark(thread);
+    }
+
+    public void stepDown() {
+        if (status().filter(current -> current.role() == Role.LEADER).isPresent()) {
+            // Lets the response to the step-down request leave first.
+            CompletableFuture.delayedExecutor(PAUSE_NS, TimeUnit.NANOSECONDS).execute(() -> {
+                isStepDownDue = true;
+                restart();
+            });
+        }
+    }
+
+    /** Keeps Aeron stopped, as for a full disk, or lets it run again. */
+    public void suspend(boolean isToStop) {
+        isSuspended = isToStop;
+        LockSupport.unpark(thread);
+    }
+
+    public boolean isSuspended() {
+        return isSuspended;
+    }
+
+    public void resync(NodeResyncRequiredException cause) {
+        directory.requireResync(cause);
+        LockSupport.unpark(thread);
+    }
+
+    /** Ends the node for good. */
+    public void fail(IOException cause) {
+        failure = cause;
+        LockSupport.unpark(thread);
+    }
+
+    private boolean isStopping() {
+        return isClosing || failure != null || directory.resyncReason().isPresent();
+    }
+
+    private void run() {
+        Throwable fault = null;
+        try {
+            directory.remember(member.head().clusterId());
+            scrub.start();
+            while (!isStopping()) {
+                runAeron();
+            }
+            fault = failure;
+        } catch (NodeResyncRequiredException e) {
+            directory.requireResync(e);
+        } catch (Throwable e) {
+            fault = e;
+        }
+        scrub.close();
+        if (fault != null) {
+            member.onFailed(fault);
+        } else if (!isClosing) {
+            member.onLeft();
+        }
+    }
+
+    private void runAeron() throws IOException {
+        isRestartDue = false;
+        if (isSuspended || !startAeron()) {
+            LockSupport.parkNanos(RESTART_PAUSE_NS);
+            return;
+        }
+        AeronNodeLifecycle current = node;
+        try {
+            while (!isStopping() && !isRestartDue && !isSuspended && !current.hasEnded()) {
+                step(current);
+            }
+        } finally {
+            boolean isUnexpected = current.hasEnded();
+            lastLog = current.status().log();
+            node = null;
+            stopLeading();
+            current.close();
+            if (isUnexpected && current.fault() == null) {
+                LOGGER.warn("Aeron has terminated, and is started again: directory={}", settings.directory());
+                LockSupport.parkNanos(RESTART_PAUSE_NS);
+            }
+        }
+        if (current.fault() != null) {
+            throw new IOException("Raft log cannot be applied: cause=" + current.fault(), current.fault());
+        }
+        awaitSuccessor();
+    }
+
+    private boolean startAeron() throws IOException {
+        LastCommittedJournalBatch head = member.head();
+        requireCommitted(
+                head, peers.poll(new NodeStatusReport.Query(head.batchId().term(), false)));
+        try {
+            RaftLogStartupRepair.Recovered log =
+                    new RaftLogStartupRepair(settings.directory()).recover(head.batchId(), logPosition);
+            if (!hasStarted && log.mtu() != 0 && settings.configuredMtu() != 0 && log.mtu() != settings.mtu()) {
+                LOGGER.warn(
+                        "Raft log keeps the MTU that it was created with: mtu={} cluster.mtu={}",
+                        log.mtu(),
+                        settings.mtu());
+            }
+            lastLog = log.extent();
+            upkeep = new RaftSnapshotPolicy(settings.logLength(), settings.logFileLength(), log.snapshots());
+            AeronNodeLifecycle next =
+                    new AeronNodeLifecycle(settings, network, errors, counters, peers::answersProbes, log, this::wake);
+            next.start();
+            node = next;
+            hasStarted = true;
+            obstacle.end();
+            return true;
+        } catch (IOException e) {
+            if (!hasStarted && directory.usableSpace() >= settings.diskReserve()) {
+                throw e;
+            } else if (obstacle.isDue(String.valueOf(e.getMessage()))) {
+                LOGGER.warn("Aeron cannot start, and is tried again: cause={}", e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Checks that the leader's log has all that the journal holds as committed. It has not if a quorum has forgotten entries, as
+     * when a member's virtual machine was rolled back.
+     *
+     * @param reports in response to a query for the term of this head
+     * @throws NodeResyncRequiredException if it has not
+     */
+    public static void requireCommitted(LastCommittedJournalBatch head, List<NodeStatusReport> reports) {
+        Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports)
+                .filter(found ->
+                        found.clusterId() == head.clusterId() || found.clusterId() == 0 || head.clusterId() == 0);
+        if (leader.isPresent() && leader.get().details().termEnd() < head.logPosition()) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "journal has committed batches that the leader lacks: lastBatch=" + head.batchId() + " logPosition="
+                            + head.logPosition() + " leader=" + leader.get().node() + " termEndsThereAt="
+                            + leader.get().details().termEnd());
+        }
+    }
+
+    private void awaitSuccessor() {
+        long startNs = System.nanoTime();
+        while (isStepDownDue
+                && !isStopping()
+                && System.nanoTime() - startNs < STEP_DOWN_LIMIT_NS
+                && PeerStatusPoller.leader(peers.poll(NodeStatusReport.Query.NONE))
+                        .isEmpty()) {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        isStepDownDue = false;
+    }
+
+    private void wake() {
+        if (isParked) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void step(AeronNodeLifecycle current) {
+        if (leadingTerm != current.leaderTerm()) {
+            stopLeading();
+        }
+        RaftCommittedEventQueue.Event event = current.events().poll();
+        if (event instanceof RaftCommittedEventQueue.Batch batch) {
+            apply(current, batch);
+        } else if (event instanceof RaftCommittedEventQueue.Term term) {
+            begin(current, term);
+        } else if (event instanceof RaftCommittedEventQueue.Snapshot snapshot) {
+            purge(current, snapshot.logPosition());
+        } else {
+            // The Raft thread reads this flag after each change, so one of both threads sees the other.
+            isParked = true;
+            boolean isDeposed = leadingTerm != AeronNodeLifecycle.NOT_LEADER && leadingTerm != current.leaderTerm();
+            if (current.events().isEmpty() && !isDeposed && !current.hasEnded()) {
+                LockSupport.parkNanos(RESTART_PAUSE_NS);
+            }
+            isParked = false;
+        }
+    }
+
+    private void begin(AeronNodeLifecycle current, RaftCommittedEventQueue.Term term) {
+        boolean isLeader = term.number() == current.leaderTerm();
+        member.onTerm(term.number(), isLeader);
+        leadingTerm = isLeader ? term.number() : AeronNodeLifecycle.NOT_LEADER;
+        if (isLeader) {
+            onElected.run();
+        }
+    }
+
+    private void apply(AeronNodeLifecycle current, RaftCommittedEventQueue.Batch batch) {
+        member.onBatch(batch.place(), new UnsafeBuffer(batch.bytes()), 0, batch.bytes().length, batch.logPosition());
+        // After a restart of Aeron the log is replayed from a snapshot.
+        logPosition = Math.max(logPosition, batch.logPosition());
+        if (leadingTerm != AeronNodeLifecycle.NOT_LEADER && upkeep.takeDue(logPosition)) {
+            current.takeSnapshot();
+        }
+    }
+
+    private void purge(AeronNodeLifecycle current, long snapshot) {
+        // First, since the sync that onSnapshot asks for takes a while.
+        syncedLogPosition = Math.max(syncedLogPosition, member.syncedLogPosition());
+        member.onSnapshot(snapshot);
+        upkeep.onSnapshot(snapshot);
+        logPosition = Math.max(logPosition, snapshot);
+        boolean isNeeded = peers.latest().stream()
+                        .anyMatch(peer ->
+                                peer.role() != Role.DISK_FULL && !peer.role().isHealthy())
+                && directory.usableSpace() > settings.logLength() + 2 * settings.diskReserve();
+        long unneeded = upkeep.unneededBefore(snapshot, syncedLogPosition, isNeeded);
+        if (unneeded >= 0) {
+            current.purgeBefore(unneeded);
+        }
+    }
+
+    private void stopLeading() {
+        if (leadingTerm != AeronNodeLifecycle.NOT_LEADER) {
+            LOGGER.info("node is no longer the leader: term={}", leadingTerm);
+            leadingTerm = AeronNodeLifecycle.NOT_LEADER;
+            member.onDeposed();
+        }
+    }
+
+    /** Blocks until its threads have ended. */
+    @Override
+    public void close() {
+        isClosing = true;
+        LockSupport.unpark(thread);
+        ClusterNodeThreads.join(thread);
+    }
+}

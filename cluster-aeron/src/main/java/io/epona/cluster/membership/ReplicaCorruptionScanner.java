@@ -1,0 +1,145 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.JournalIntegrityCheck;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.raft.RaftStatus;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for latent damage in a participating node's journal and Raft log, on a thread of its own: soon after the start, then daily
+ * at a limited rate, and at full speed on request. A leader's broker scrubs its journal itself.
+ */
+public final class ReplicaCorruptionScanner implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaCorruptionScanner.class);
+    private static final long FIRST_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long INTERVAL_NS = TimeUnit.DAYS.toNanos(1);
+    private static final long REQUEST_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int STEP_LENGTH = 256 * 1024;
+
+    private final NodeSettings settings;
+    private final NodeDataDirectories directory;
+    private final Supplier<Optional<RaftStatus>> status;
+    private final long bytesPerSecond;
+    private final Thread thread = ClusterNodeThreads.daemon("epona-replica-scrub", this::run);
+    private long unpaidLength;
+    private volatile boolean isRequested;
+    private volatile boolean isClosed;
+    private volatile NodeResyncRequiredException damage;
+
+    /** @param bytesPerSecond 0 to scrub on request only */
+    ReplicaCorruptionScanner(
+            NodeSettings settings,
+            NodeDataDirectories directory,
+            Supplier<Optional<RaftStatus>> status,
+            long bytesPerSecond) {
+        this.settings = settings;
+        this.directory = directory;
+        this.status = status;
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Any thread. */
+    public void request() {
+        isRequested = true;
+        LockSupport.unpark(thread);
+    }
+
+    /** The damage found, if any. Any thread. */
+    public Optional<NodeResyncRequiredException> damage() {
+        return Optional.ofNullable(damage);
+    }
+
+    private void run() {
+        long dueNs = System.nanoTime() + (bytesPerSecond > 0 ? FIRST_DELAY_NS : INTERVAL_NS);
+        while (!isClosed && damage == null) {
+            if (isRequested || bytesPerSecond > 0 && System.nanoTime() - dueNs >= 0) {
+                boolean isComplete = scrub();
+                long endNs = System.nanoTime();
+                dueNs = endNs + (isComplete ? INTERVAL_NS : REQUEST_INTERVAL_NS);
+                isRequested &= !isComplete;
+                while (!isClosed && System.nanoTime() - endNs < REQUEST_INTERVAL_NS) {
+                    LockSupport.parkNanos(REQUEST_INTERVAL_NS - (System.nanoTime() - endNs));
+                }
+            } else {
+                LockSupport.parkNanos(bytesPerSecond > 0 ? dueNs - System.nanoTime() : INTERVAL_NS);
+            }
+        }
+    }
+
+    /** The files change while they are read, so only damage that a second pass finds too is certain. */
+    private boolean scrub() {
+        try {
+            try {
+                return pass();
+            } catch (NodeResyncRequiredException suspected) {
+                isRequested = true;
+                return pass();
+            }
+        } catch (NodeResyncRequiredException e) {
+            LOGGER.error("node has damaged files, and resyncs once the cluster can spare it: {}", e.getMessage());
+            damage = e;
+        } catch (IOException | CancellationException e) {
+            LOGGER.debug("scrub is interrupted: cause={}", e.toString());
+        }
+        return false;
+    }
+
+    private boolean pass() throws IOException {
+        Optional<RaftStatus> before = status.get();
+        if (before.isEmpty()) {
+            return false;
+        } else if (isRequested || before.get().role() != ClusterView.Role.LEADER) {
+            JournalIntegrityCheck.run(directory.journal(), this::pay);
+        }
+        long limit = before.get().commitPosition();
+        long end;
+        try {
+            end = new RaftLogStartupRepair(settings.directory()).scrub(limit, this::pay);
+        } catch (NodeResyncRequiredException e) {
+            throw new NodeResyncRequiredException(NodeResyncReason.RAFT_LOG_DAMAGED, e.getMessage(), e);
+        }
+        // What was purged meanwhile reads as missing. The status may not have that purge yet, but the catalog has.
+        if (end < limit && end >= new RaftLogStartupRepair(settings.directory()).start()) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.RAFT_LOG_DAMAGED, "Raft log is damaged: position=" + end);
+        }
+        return true;
+    }
+
+    private void pay(int length) {
+        if (isClosed) {
+            throw new CancellationException("node is stopping");
+        }
+        unpaidLength += length;
+        if (unpaidLength >= STEP_LENGTH) {
+            if (!isRequested && bytesPerSecond > 0) {
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(unpaidLength) / bytesPerSecond);
+            }
+            unpaidLength = 0;
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        LockSupport.unpark(thread);
+        ClusterNodeThreads.join(thread);
+    }
+}

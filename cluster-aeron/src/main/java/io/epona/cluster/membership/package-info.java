@@ -1,0 +1,5 @@
+/**
+ * A node's participation in its cluster. {@code ClusterJoinCoordinator} decides when it may start and resyncs it first
+ * if needed; {@code ClusterMembershipRunner} then runs Raft and applies committed entries to the broker.
+ */
+package io.epona.cluster.membership;

@@ -1,0 +1,122 @@
+package io.epona.cluster.net;
+
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
+
+/** Opens a node's sockets, with or without encryption as configured. Thread-safe. */
+public final class ClusterSocketFactory {
+    private static final int CONNECT_TIMEOUT_MS = 500;
+
+    /** The first handshake of a JVM is slow. */
+    private static final int HANDSHAKE_TIMEOUT_MS = 3_000;
+
+    private final NodeSettings settings;
+    private final MemberDnsCache addresses = new MemberDnsCache();
+
+    /** Both null without certificates. */
+    private final InterNodeTls tls;
+
+    private final ClusterDatagramCipher protection;
+
+    /** @throws IllegalArgumentException if a certificate file cannot be used */
+    public ClusterSocketFactory(NodeSettings settings) {
+        this.settings = settings;
+        TlsFiles files = settings.tls();
+        try {
+            tls = files == null
+                    ? null
+                    : new InterNodeTls(
+                            files,
+                            settings.own().host(),
+                            settings.members().stream()
+                                    .map(MemberEndpoints::host)
+                                    .toList());
+        } catch (TlsException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        protection = files == null ? null : new ClusterDatagramCipher(settings.node(), isTlsRequired());
+    }
+
+    /** See {@link InterNodeTls#reloadError}. */
+    public String reloadError() {
+        return tls == null ? "" : tls.reloadError();
+    }
+
+    public boolean isTlsRequired() {
+        return settings.isTlsRequired();
+    }
+
+    public Optional<ClusterDatagramCipher> protection() {
+        return Optional.ofNullable(protection);
+    }
+
+    /** The length of the datagram that carries such a frame. */
+    public int datagramLength(int frameLength) {
+        return frameLength + (tls == null ? 0 : ClusterDatagramCipher.OVERHEAD);
+    }
+
+    public MemberDnsCache addresses() {
+        return addresses;
+    }
+
+    public AeronUdpSocketSelector openSockets() throws IOException {
+        return new AeronUdpSocketSelector(
+                ClusterUdpSourcePorts.parse(settings.sourcePorts()), protection, this::memberAt);
+    }
+
+    private int memberAt(String endpoint) {
+        return IntStream.range(0, settings.members().size())
+                .filter(node -> settings.members().get(node).hasEndpoint(endpoint))
+                .findFirst()
+                .orElse(ClusterDatagramCipher.ANY_RECEIVER);
+    }
+
+    /** Connects to a member's TCP port; the result is an {@code SSLSocket} if the member is authenticated. */
+    public Socket connect(MemberEndpoints member) throws IOException {
+        InetAddress address = addresses.refresh(member.host());
+        Socket socket = connect(address, member.port());
+        if (tls == null) {
+            return socket;
+        }
+        try {
+            socket.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
+            return tls.connect(socket, member.host());
+        } catch (IOException e) {
+            socket.close();
+            if (isTlsRequired() || e instanceof SocketTimeoutException) {
+                throw e;
+            }
+            return connect(address, member.port());
+        }
+    }
+
+    public static Socket connect(InetAddress address, int port) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.setTcpNoDelay(true);
+            socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MS);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /** Completes the TLS handshake of a caller whose first byte has been read. */
+    public Socket secure(Socket caller) throws IOException {
+        if (tls == null) {
+            throw new SSLException("it speaks TLS, and this node has no cluster.tls.certificate");
+        }
+        return tls.accept(caller);
+    }
+}

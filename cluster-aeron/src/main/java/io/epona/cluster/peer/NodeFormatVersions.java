@@ -1,0 +1,34 @@
+package io.epona.cluster.peer;
+
+import io.epona.broker.store.EffectsSchemaVersions;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/**
+ * The versions of the effects schema that a node advertises.
+ *
+ * @param supported the highest that it can read
+ * @param active the highest in its journal, or {@link #NOT_OPEN}
+ */
+public record NodeFormatVersions(int supported, int active) {
+    /** The active version of a node that has not opened its journal yet. */
+    public static final int NOT_OPEN = 0;
+
+    /** Stands for a release that advertises nothing. */
+    public static final NodeFormatVersions BASELINE =
+            new NodeFormatVersions(EffectsSchemaVersions.BASELINE, EffectsSchemaVersions.BASELINE);
+
+    /** Such a release responds with its state, which starts with a node number and never with this. */
+    private static final int MARK = 0x464F524D;
+
+    void write(DataOutput out) throws IOException {
+        out.writeInt(MARK);
+        out.writeInt(supported);
+        out.writeInt(active);
+    }
+
+    public static NodeFormatVersions read(DataInput in) throws IOException {
+        return in.readInt() == MARK ? new NodeFormatVersions(in.readInt(), in.readInt()) : BASELINE;
+    }
+}

@@ -1,0 +1,115 @@
+package io.epona.cluster.peer;
+
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.progress.ReplicationStatus;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.stream.Stream;
+
+/**
+ * The status that a node reports to its peers. For a node of an earlier release it is assembled from three responses.
+ *
+ * @param role as Raft has it, so never {@link Role#LAGGING}
+ * @param clusterId 0 if it has none yet
+ * @param log null if its Raft log is unknown or not reported
+ * @param alarm see {@code ClusterView.Member.alarm}
+ */
+public record NodeStatusReport(
+        NodeStateForJoin state,
+        ClusterNodeHealth health,
+        NodeFormatVersions format,
+        Role role,
+        long clusterId,
+        RaftLogExtent log,
+        String alarm,
+        Details details,
+        ReplicationStatus replication) {
+    /** No node number, with which the response of an earlier release begins. */
+    static final int MARK = 0x52455054;
+
+    /**
+     * The additional values that a caller requests.
+     *
+     * @param term the term of the caller's last committed batch
+     * @param wantsDiskUsage whether to compute the disk usage, which lists directories
+     */
+    public record Query(long term, boolean wantsDiskUsage) {
+        public static final Query NONE = new Query(Long.MAX_VALUE, false);
+    }
+
+    /**
+     * The answers to a {@link Query}.
+     *
+     * @param termEnd where the entries of that term end in this node's log, {@link Long#MAX_VALUE} if that is open
+     * @param diskUsage the size of the files that a resync copies, 0 if it was not asked for
+     */
+    public record Details(long termEnd, long diskUsage) {
+        public static final Details NONE = new Details(Long.MAX_VALUE, 0);
+    }
+
+    public static NodeStatusReport ofEarlierRelease(
+            NodeStateForJoin state, ClusterNodeHealth health, NodeFormatVersions format) {
+        Role role =
+                switch (state.phase()) {
+                    case LEADS -> Role.LEADER;
+                    case FOLLOWS -> health.isFull() ? Role.DISK_FULL : Role.FOLLOWER;
+                    case NEW, READY -> Role.STARTING;
+                };
+        return new NodeStatusReport(state, health, format, role, 0, null, "", Details.NONE, ReplicationStatus.NONE);
+    }
+
+    public int node() {
+        return state.node();
+    }
+
+    /** Whether Aeron runs there, so that it votes and can be copied. */
+    public boolean isParticipating() {
+        return role.isHealthy() || role == Role.ELECTING;
+    }
+
+    /** @param hasReplication whether the caller has sent {@link PeerRequestServer#ASK_REPLICATION} */
+    void write(DataOutput out, boolean hasReplication) throws IOException {
+        out.writeInt(MARK);
+        state.write(out);
+        health.write(out);
+        format.write(out);
+        out.writeUTF(role.name());
+        out.writeLong(clusterId);
+        out.writeBoolean(log != null);
+        if (log != null) {
+            out.writeLong(log.lastTerm());
+            out.writeLong(log.start());
+            out.writeLong(log.end());
+        }
+        out.writeUTF(alarm);
+        out.writeLong(details.termEnd());
+        out.writeLong(details.diskUsage());
+        if (hasReplication) {
+            replication.write(out);
+        }
+    }
+
+    /** Reads what follows the {@link #MARK}. */
+    static NodeStatusReport read(DataInput in, boolean hasReplication) throws IOException {
+        return new NodeStatusReport(
+                NodeStateForJoin.read(in.readInt(), in),
+                ClusterNodeHealth.read(in),
+                NodeFormatVersions.read(in),
+                role(in.readUTF()),
+                in.readLong(),
+                in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
+                in.readUTF(),
+                new Details(in.readLong(), in.readLong()),
+                hasReplication ? ReplicationStatus.read(in) : ReplicationStatus.NONE);
+    }
+
+    /** A role of a later release counts as one that does not participate. */
+    private static Role role(String name) {
+        return Stream.of(Role.values())
+                .filter(role -> role.name().equals(name))
+                .findFirst()
+                .orElse(Role.STARTING);
+    }
+}

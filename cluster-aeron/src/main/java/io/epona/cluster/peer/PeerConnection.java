@@ -1,0 +1,185 @@
+package io.epona.cluster.peer;
+
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.clock.PeerClockPoller;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.logging.FileErrors;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A connection to another node's {@link PeerRequestServer}. For one thread. */
+public final class PeerConnection implements PeerClockPoller.Connection {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerConnection.class);
+
+    /** A paused process accepts the connection and does not respond. */
+    private static final int RESPONSE_TIMEOUT_MS = 1_000;
+
+    private static final int FILES_TIMEOUT_MS = 10_000;
+    private static final int MAX_FILES = 1_000_000;
+    private static final int CHUNK = 256 * 1024;
+    private static final Pattern NAME = Pattern.compile("(journal|agreement|archive)/[A-Za-z0-9-][A-Za-z0-9.-]*");
+
+    private final Socket socket;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+    private boolean hasReplication;
+
+    /** Receives the length of each copied chunk; may throw to stop the copy. */
+    @FunctionalInterface
+    public interface CopyProgress {
+        void onCopied(int length) throws IOException;
+    }
+
+    /** Takes a connected socket over. */
+    public PeerConnection(Socket socket) throws IOException {
+        this.socket = socket;
+        socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    }
+
+    /** The effects versions that a node advertises to anybody; empty if it does not respond. */
+    public static Optional<NodeFormatVersions> format(MemberEndpoints member) {
+        try (PeerConnection call =
+                new PeerConnection(ClusterSocketFactory.connect(InetAddress.getByName(member.host()), member.port()))) {
+            return Optional.of(NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT)));
+        } catch (IOException e) {
+            LOGGER.debug("node does not answer: member={} cause={}", member.text(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    boolean isEncrypted() {
+        return socket instanceof SSLSocket;
+    }
+
+    private void begin(int request) throws IOException {
+        out.writeInt(PeerRequestServer.MAGIC);
+        out.writeByte(PeerRequestServer.VERSION);
+        out.writeByte(request);
+    }
+
+    /** Sends a request without arguments, and returns the stream of the response. */
+    public DataInputStream request(int request) throws IOException {
+        begin(request);
+        out.flush();
+        return in;
+    }
+
+    /** Asks for the replication status in all reports. False from an earlier release, which has closed the connection. */
+    boolean requestReplication() throws IOException {
+        hasReplication = isReportMark(request(PeerRequestServer.ASK_REPLICATION));
+        return hasReplication;
+    }
+
+    boolean hasReplication() {
+        return hasReplication;
+    }
+
+    private static boolean isReportMark(DataInputStream response) throws IOException {
+        try {
+            return response.readInt() == NodeStatusReport.MARK;
+        } catch (SocketException e) {
+            // An earlier release does not read the query, so its close resets the connection.
+            return false;
+        }
+    }
+
+    /** Empty from an earlier release, which has closed the connection. */
+    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
+            throws IOException {
+        begin(PeerRequestServer.ASK_REPORT);
+        out.writeLong(query.term());
+        out.writeBoolean(query.wantsDiskUsage());
+        if (isEncrypted()) {
+            protection.orElseThrow().writeKey(out);
+        }
+        out.flush();
+        if (!isReportMark(in)) {
+            return Optional.empty();
+        }
+        NodeStatusReport report = NodeStatusReport.read(in, hasReplication);
+        if (isEncrypted()) {
+            protection.orElseThrow().readKey(in);
+        }
+        return Optional.of(report);
+    }
+
+    @Override
+    public OptionalLong timeMs() throws IOException {
+        boolean isKnown = request(PeerRequestServer.ASK_CLOCK).readInt() == PeerRequestServer.CLOCK_MARK;
+        return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
+    }
+
+    /** Copies the node's files into the draft, and returns how far they reach in the Raft log. */
+    public long fetch(NodeDataDirectories directory, CopyProgress progress) throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        try {
+            int count = request(PeerRequestServer.ASK_FILES).readInt();
+            long logEnd = in.readLong();
+            if (count < 0 || count > MAX_FILES) {
+                throw new IOException("node gives an impossible number of files: count=" + count);
+            }
+            for (int i = 0; i < count; i++) {
+                fetchFile(directory, progress);
+            }
+            if (!in.readBoolean()) {
+                throw new IOException("its files have changed during the copy");
+            }
+            return logEnd;
+        } catch (EOFException e) {
+            throw new IOException("it has closed the connection", e);
+        }
+    }
+
+    private void fetchFile(NodeDataDirectories directory, CopyProgress progress) throws IOException {
+        String name = in.readUTF();
+        if (!NAME.matcher(name).matches()) {
+            throw new IOException("node gives a file with an impossible name: name=" + name);
+        }
+        long length = in.readLong();
+        Path path = directory.stagingPath(name);
+        try (OutputStream file = Files.newOutputStream(path)) {
+            byte[] chunk = new byte[CHUNK];
+            for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
+                int part = (int) Math.min(left, CHUNK);
+                in.readFully(chunk, 0, part);
+                try {
+                    file.write(chunk, 0, part);
+                } catch (IOException e) {
+                    throw FileErrors.of("write", path, e);
+                }
+                progress.onCopied(part);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            // Closing a TLS socket would otherwise wait for a peer that does not respond.
+            socket.setSoTimeout(1);
+            socket.close();
+        } catch (IOException e) {
+            LOGGER.debug("connection cannot be closed: cause={}", e.getMessage());
+        }
+    }
+}

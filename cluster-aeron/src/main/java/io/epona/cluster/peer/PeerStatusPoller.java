@@ -1,0 +1,248 @@
+package io.epona.cluster.peer;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.cluster.net.ClusterSocketFactory;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the other members for their reports, and remembers the last ones. Thread-safe. */
+public final class PeerStatusPoller implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerStatusPoller.class);
+
+    private final NodeSettings settings;
+    private final ClusterSocketFactory network;
+    private final List<Peer> peers = new ArrayList<>();
+    private final ExecutorService callers =
+            Executors.newCachedThreadPool(work -> ClusterNodeThreads.daemon("epona-peer", work));
+    private volatile List<NodeStatusReport> latest = List.of();
+    private volatile boolean isClosed;
+
+    /** What is known of a member; {@code report} is null before its first response. */
+    private record Contact(NodeStatusReport report, boolean isCurrent, boolean isEncrypted, long respondedNs) {
+        long silentMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - respondedNs);
+        }
+    }
+
+    private final class Peer {
+        private final MemberEndpoints member;
+        private final ChangedConditionLogger rejection = new ChangedConditionLogger();
+        private PeerConnection call;
+
+        /** True until it is known otherwise, so that a member that never responds does not count as connected. */
+        private volatile boolean answersProbes = true;
+
+        private volatile Contact contact = new Contact(null, false, false, System.nanoTime());
+
+        Peer(MemberEndpoints member) {
+            this.member = member;
+        }
+
+        Optional<NodeStatusReport> ask(NodeStatusReport.Query query) {
+            boolean wasConnected = call != null;
+            try {
+                if (!wasConnected) {
+                    reconnect();
+                }
+                boolean isEncrypted = call.isEncrypted();
+                Optional<NodeStatusReport> current = call.report(query, network.protection());
+                if (current.isEmpty() && wasConnected) {
+                    throw new EOFException("connection was reset");
+                }
+                answersProbes = call.hasReplication();
+                contact = new Contact(
+                        current.isPresent() ? current.get() : askEarlierRelease(),
+                        true,
+                        isEncrypted,
+                        System.nanoTime());
+                rejection.end();
+                return Optional.of(contact.report());
+            } catch (IOException e) {
+                disconnect();
+                if (wasConnected && !(e instanceof SocketTimeoutException)) {
+                    // It may have restarted.
+                    return ask(query);
+                } else if (e instanceof SSLException && rejection.isDue(String.valueOf(e.getMessage()))) {
+                    LOGGER.warn("TLS handshake with a node fails: member={} cause={}", member.text(), e.getMessage());
+                }
+                contact = new Contact(contact.report(), false, contact.isEncrypted(), contact.respondedNs());
+                return Optional.empty();
+            }
+        }
+
+        private void reconnect() throws IOException {
+            call = connect(member);
+            if (!call.requestReplication()) {
+                disconnect();
+                call = connect(member);
+            }
+        }
+
+        private NodeStatusReport askEarlierRelease() throws IOException {
+            if (call.isEncrypted()) {
+                throw new SSLException("it has rejected this node's certificate");
+            }
+            disconnect();
+            try (PeerConnection state = connect(member);
+                    PeerConnection health = connect(member);
+                    PeerConnection format = connect(member)) {
+                DataInputStream in = state.request(PeerRequestServer.ASK_STATE);
+                return NodeStatusReport.ofEarlierRelease(
+                        NodeStateForJoin.read(in.readInt(), in),
+                        ClusterNodeHealth.read(health.request(PeerRequestServer.ASK_HEALTH)),
+                        NodeFormatVersions.read(format.request(PeerRequestServer.ASK_FORMAT)));
+            }
+        }
+
+        void disconnect() {
+            if (call != null) {
+                call.close();
+                call = null;
+            }
+        }
+    }
+
+    public PeerStatusPoller(NodeSettings settings, ClusterSocketFactory network) {
+        this.settings = settings;
+        this.network = network;
+        for (int node = 0; node < settings.members().size(); node++) {
+            if (node != settings.node()) {
+                peers.add(new Peer(settings.members().get(node)));
+            }
+        }
+    }
+
+    /** Asks all at once, and returns the reports of those that respond. Blocks for about a second if one does not. */
+    public synchronized List<NodeStatusReport> poll(NodeStatusReport.Query query) {
+        if (isClosed) {
+            return List.of();
+        }
+        List<CompletableFuture<Optional<NodeStatusReport>>> calls = peers.stream()
+                .map(peer -> CompletableFuture.supplyAsync(() -> peer.ask(query), callers))
+                .toList();
+        latest = calls.stream().flatMap(call -> call.join().stream()).toList();
+        // The log is sent to all followers alike, so one that cannot decrypt it keeps it unencrypted.
+        network.protection()
+                .ifPresent(protection -> protection.setSealing(
+                        peers.stream().allMatch(peer -> peer.contact.report() == null || peer.contact.isEncrypted())));
+        return latest;
+    }
+
+    /** The result of the last {@link #poll}. */
+    public List<NodeStatusReport> latest() {
+        return latest;
+    }
+
+    /** The report of the latest term's leader. */
+    public static Optional<NodeStatusReport> leader(List<NodeStatusReport> reports) {
+        return reports.stream()
+                .filter(report -> report.role() == Role.LEADER)
+                .max(Comparator.comparing(report -> report.state().term()));
+    }
+
+    /** The members that did not respond to the last poll, separated by commas. */
+    public String missing() {
+        return peers.stream()
+                .filter(peer -> !peer.contact.isCurrent())
+                .map(peer -> peer.member.text())
+                .collect(Collectors.joining(","));
+    }
+
+    /** A connection of the caller's own. */
+    public PeerConnection connect(MemberEndpoints member) throws IOException {
+        return new PeerConnection(network.connect(member));
+    }
+
+    /** Whether a member runs a release that echoes full-size probes, as far as is known. */
+    public boolean answersProbes(int node) {
+        return peers.get(node < settings.node() ? node : node - 1).answersProbes;
+    }
+
+    /**
+     * All members for a {@link ClusterView}, in their order.
+     *
+     * @param own null before this node has a report
+     */
+    public List<ClusterView.Member> members(NodeStatusReport own) {
+        boolean isSealing =
+                network.protection().map(ClusterDatagramCipher::isSealing).orElse(false);
+        List<Contact> contacts =
+                new ArrayList<>(peers.stream().map(peer -> peer.contact).toList());
+        contacts.add(settings.node(), new Contact(own, true, network.isTlsRequired(), System.nanoTime()));
+        Optional<Contact> leader = contacts.stream()
+                .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
+                .max(Comparator.comparing(contact -> contact.report().state().term()));
+        return IntStream.range(0, contacts.size())
+                .mapToObj(node -> member(node, contacts.get(node), leader, isSealing))
+                .toList();
+    }
+
+    /** @param leader the last that is known. Only it sees acknowledgements, so its lags apply, plus the time that it is silent. */
+    private ClusterView.Member member(int node, Contact contact, Optional<Contact> leader, boolean isSealing) {
+        String address = settings.members().get(node).text();
+        boolean isSelf = node == settings.node();
+        long silentMs = isSelf ? 0 : contact.silentMs();
+        boolean isEncrypted = isSealing && contact.isEncrypted();
+        long lagMs = leader.map(
+                        known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs()))
+                .orElse(0L);
+        NodeStatusReport report = contact.report();
+        if (report == null) {
+            Role role = isSelf ? Role.STARTING : Role.UNREACHABLE;
+            return new ClusterView.Member(node, address, role, -1, 0, silentMs, 0, 0, isEncrypted, "", lagMs, Map.of());
+        }
+        Role role = contact.isCurrent() ? report.role() : Role.UNREACHABLE;
+        long term = report.state().term();
+        if (role == Role.FOLLOWER
+                && isSelf
+                && leader.filter(known -> known.report().state().term() == term).isEmpty()) {
+            role = Role.ELECTING;
+        } else if (role == Role.FOLLOWER && lagMs > ClusterView.MAX_LAG_MS) {
+            role = Role.LAGGING;
+        }
+        return new ClusterView.Member(
+                node,
+                address,
+                role,
+                term,
+                report.state().logPosition(),
+                silentMs,
+                report.format().supported(),
+                report.format().active(),
+                isEncrypted,
+                report.alarm(),
+                lagMs,
+                report.replication().echoAgesMs());
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        synchronized (this) {
+            callers.shutdown();
+            peers.forEach(Peer::disconnect);
+        }
+    }
+}

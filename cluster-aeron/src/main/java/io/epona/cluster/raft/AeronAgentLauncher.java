@@ -1,0 +1,275 @@
+package io.epona.cluster.raft;
+
+import io.aeron.Aeron;
+import io.aeron.RethrowingErrorHandler;
+import io.aeron.archive.Archive;
+import io.aeron.archive.ArchiveThreadingMode;
+import io.aeron.archive.checksum.Checksums;
+import io.aeron.archive.client.AeronArchive;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.cluster.service.RecoveryState;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.StaticDelayGenerator;
+import io.aeron.driver.ThreadingMode;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.clock.SteadyClock;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.NoOpLock;
+
+/** Configures, launches and closes Aeron's agents for an {@link AeronAgentLoop}. Confined to the Raft thread. */
+final class AeronAgentLauncher {
+    static final String INGRESS_CHANNEL = "aeron:ipc?term-length=16m";
+    static final int CLUSTER_ID = 0;
+
+    private static final String LOCAL_CHANNEL = "aeron:ipc?term-length=64k";
+    private static final int CONTROL_TERM_LENGTH = 64 << 10;
+    private static final int DEFAULT_TERM_LENGTH = 1 << 20;
+    private static final int ERROR_COUNTER_TYPE = 1001;
+
+    /** The minimum time for which a starting node waits for a missing one. */
+    private static final long MIN_CANVASS_MS = 5_000;
+
+    /**
+     * The agents share a thread, so none can miss another. But they watch each other by the wall clock, and neither a paused
+     * process nor a step of that clock must look as if they had.
+     */
+    private static final Duration LIVENESS_TIMEOUT = Duration.ofDays(36_500);
+
+    /** The end of the log reaches the others with a heartbeat; without it they would wait for their timeout. */
+    private static final long SHUTDOWN_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Aeron's mark files, which claim that a process is running for a while after it has been killed. */
+    private static final List<String> MARK_FILES =
+            List.of("archive/archive-mark.dat", "agreement/cluster-mark.dat", "agreement/cluster-mark-service-0.dat");
+
+    private final NodeSettings settings;
+    private final AeronAgentLoop loop;
+    private final AeronErrorLogger errors;
+    private final String memory;
+    private final SteadyClock clock = new SteadyClock();
+    private final List<AgentInvoker> invokers = new ArrayList<>();
+    private final List<Aeron> clients = new ArrayList<>();
+    private MediaDriver driver;
+    private Archive archive;
+    private AgentInvoker service;
+    private ConsensusModule consensus;
+
+    AeronAgentLauncher(NodeSettings settings, AeronAgentLoop loop, AeronErrorLogger errors) {
+        this.settings = settings;
+        this.loop = loop;
+        this.errors = errors;
+        memory = settings.own().aeronDirectory();
+    }
+
+    /** The caller has locked the node's data. {@link #close} must follow, also after a failure. */
+    void launch(MediaDriver.Context network, RaftCommitReceiver log) throws IOException {
+        for (String mark : MARK_FILES) {
+            Files.deleteIfExists(settings.directory().resolve(mark));
+        }
+        launchDriver(network);
+        launchArchive();
+        launchService(log);
+        launchConsensus();
+    }
+
+    private IntSupplier dutyCycle(AgentInvoker invoker) {
+        invokers.add(invoker);
+        return () -> {
+            invoker.start();
+            return invoker.invoke();
+        };
+    }
+
+    /** Whether an agent has terminated by itself. */
+    boolean hasEnded() {
+        for (int i = 0; i < invokers.size(); i++) {
+            if (invokers.get(i).isClosed()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A client whose conductor the caller invokes. */
+    Aeron connect() {
+        Aeron client = Aeron.connect(new Aeron.Context()
+                .aeronDirectoryName(memory)
+                .useConductorAgentInvoker(true)
+                .driverAgentInvoker(driver.sharedAgentInvoker())
+                .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis())
+                .clientLock(NoOpLock.INSTANCE)
+                .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
+                .errorHandler(errors));
+        clients.add(client);
+        return client;
+    }
+
+    private void launchDriver(MediaDriver.Context network) {
+        driver = MediaDriver.launch(network.aeronDirectoryName(memory)
+                .dirDeleteOnStart(true)
+                .dirDeleteOnShutdown(true)
+                .threadingMode(ThreadingMode.INVOKER)
+                .asyncExecutorEnabled(false)
+                .mtuLength(settings.mtu())
+                .initialWindowLength(NodeSettings.SOCKET_BUFFER_LENGTH)
+                .socketRcvbufLength(NodeSettings.SOCKET_BUFFER_LENGTH)
+                .socketSndbufLength(NodeSettings.SOCKET_BUFFER_LENGTH)
+                .publicationTermBufferLength(DEFAULT_TERM_LENGTH)
+                .ipcTermBufferLength(DEFAULT_TERM_LENGTH)
+                .imageLivenessTimeoutNs(TimeUnit.SECONDS.toNanos(1))
+                .clientLivenessTimeoutNs(LIVENESS_TIMEOUT.toNanos())
+                .publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT.toNanos())
+                // The log counts as multicast, whose default delays a retransmission by up to 10 ms.
+                .multicastFeedbackDelayGenerator(
+                        new StaticDelayGenerator(TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(2)))
+                .retransmitUnicastLingerNs(TimeUnit.MILLISECONDS.toNanos(1))
+                .warnIfDirectoryExists(false)
+                .errorHandler(errors));
+        loop.driver.set(dutyCycle(driver.sharedAgentInvoker()));
+    }
+
+    private void launchArchive() {
+        Aeron client = connect();
+        archive = Archive.launch(new Archive.Context()
+                .aeron(client)
+                .ownsAeronClient(true)
+                .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "archive errors"))
+                .aeronDirectoryName(memory)
+                .archiveDir(RaftLogStartupRepair.archive(settings.directory()).toFile())
+                .epochClock(clock)
+                .recordingEventsEnabled(false)
+                .threadingMode(ArchiveThreadingMode.INVOKER)
+                .controlChannel(udp(settings.own().archive()))
+                .localControlChannel(LOCAL_CHANNEL)
+                .controlTermBufferLength(CONTROL_TERM_LENGTH)
+                .replicationChannel(udp(settings.own().text()))
+                .archiveClientContext(new AeronArchive.Context()
+                        .controlResponseChannel(udp(settings.own().text())))
+                .segmentFileLength(settings.logFileLength())
+                .fileSyncLevel(1)
+                .catalogFileSyncLevel(1)
+                .recordChecksum(Checksums.crc32c())
+                .replayChecksum(Checksums.crc32c())
+                .errorHandler(errors::onArchiveError));
+        loop.archive.set(dutyCycle(archive.invoker()));
+    }
+
+    private static String udp(String endpoint) {
+        return "aeron:udp?endpoint=" + endpoint;
+    }
+
+    /** For a client of this node's archive. */
+    AeronArchive.Context archiveClient() {
+        return new AeronArchive.Context()
+                .aeronDirectoryName(memory)
+                .controlRequestChannel(LOCAL_CHANNEL)
+                .controlRequestStreamId(archive.context().localControlStreamId())
+                .controlResponseChannel(LOCAL_CHANNEL)
+                .idleStrategy(loop);
+    }
+
+    private void launchService(RaftCommitReceiver log) {
+        Aeron client = connect();
+        ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
+                .aeron(client)
+                .ownsAeronClient(true)
+                .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "service errors"))
+                // The container has no invoker mode, but hands its runner to the thread factory.
+                .threadFactory(runner -> {
+                    service = new AgentInvoker(errors, null, ((AgentRunner) runner).agent());
+                    return new Thread(() -> {});
+                })
+                .aeronDirectoryName(memory)
+                .clusterDir(RaftLogStartupRepair.agreement(settings.directory()).toFile())
+                .archiveContext(archiveClient())
+                .clusteredService(log)
+                .idleStrategySupplier(() -> loop)
+                .errorHandler(errors));
+        IntSupplier work = dutyCycle(service);
+        loop.service.set(() -> {
+            // Started earlier, the service would wait for this counter within the consensus module that has yet to make
+            // it.
+            boolean isDue = service.isStarted()
+                    ? log.hasRoom()
+                    : RecoveryState.findCounterId(client.countersReader(), CLUSTER_ID) >= 0;
+            return isDue ? work.getAsInt() : client.conductorAgentInvoker().invoke();
+        });
+    }
+
+    private void launchConsensus() {
+        long timeoutMs = settings.heartbeatTimeoutMs();
+        Aeron client = connect();
+        consensus = ConsensusModule.launch(new ConsensusModule.Context()
+                .aeron(client)
+                .ownsAeronClient(true)
+                .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "consensus errors"))
+                .useAgentInvoker(true)
+                .clusterClock(clock)
+                .aeronDirectoryName(memory)
+                .clusterDir(RaftLogStartupRepair.agreement(settings.directory()).toFile())
+                .clusterMemberId(settings.node())
+                .clusterMembers(settings.describe())
+                .archiveContext(archiveClient())
+                // Shares a socket, which lets no ingress through.
+                .ingressChannel(udp(settings.own().archive()) + "|term-length=16m")
+                .isIpcIngressAllowed(true)
+                .logChannel("aeron:udp?term-length=16m")
+                .consensusChannel("aeron:udp?term-length=64k")
+                .replicationChannel(udp(settings.own().text()))
+                .fileSyncLevel(1)
+                .leaderHeartbeatTimeoutNs(TimeUnit.MILLISECONDS.toNanos(timeoutMs))
+                .leaderHeartbeatIntervalNs(TimeUnit.MILLISECONDS.toNanos(100))
+                .electionTimeoutNs(TimeUnit.MILLISECONDS.toNanos(300))
+                .electionStatusIntervalNs(TimeUnit.MILLISECONDS.toNanos(30))
+                .startupCanvassTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Math.max(MIN_CANVASS_MS, 2 * timeoutMs)))
+                .idleStrategySupplier(() -> loop)
+                .errorHandler(errors));
+    }
+
+    /** The duty cycle of the consensus module, which the caller puts into the loop. */
+    IntSupplier consensusCycle() {
+        return dutyCycle(consensus.conductorAgentInvoker());
+    }
+
+    /** Its counters are valid until {@link #hasEnded}. */
+    ConsensusModule.Context module() {
+        return consensus.context();
+    }
+
+    long archiveId() {
+        return archive.context().archiveId();
+    }
+
+    /** Closes what was launched. */
+    void close() {
+        loop.consensus.clear();
+        loop.service.clear();
+        loop.abortAfter(CLOSE_LIMIT_NS);
+        CloseHelper.close(errors, consensus);
+        CloseHelper.close(errors, service);
+        long startNs = System.nanoTime();
+        while (consensus != null && System.nanoTime() - startNs < SHUTDOWN_LINGER_NS) {
+            if (!loop.turn(false)) {
+                loop.await(1);
+            }
+        }
+        loop.archive.clear();
+        CloseHelper.close(errors, archive);
+        CloseHelper.closeAll(errors, clients);
+        loop.driver.clear();
+        CloseHelper.close(errors, driver);
+    }
+}

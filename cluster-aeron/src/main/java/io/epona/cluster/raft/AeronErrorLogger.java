@@ -1,0 +1,89 @@
+package io.epona.cluster.raft;
+
+import io.aeron.exceptions.AeronException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.agrona.ErrorHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs Aeron's errors. One that repeats is logged once with its remedy, and then by count once a minute. Thread-safe. */
+public final class AeronErrorLogger implements ErrorHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AeronErrorLogger.class);
+    private static final long REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_KINDS = 100;
+    private static final Pattern NUMBERS = Pattern.compile("-?\\d+");
+    private static final Pattern UNREADABLE_LOG = Pattern.compile("(?s).*segmentFile=.*|.*segment file.*");
+
+    private static final Map<String, String> REMEDIES = Map.of(
+            "Address already in use", "free this node's UDP ports and cluster.sourcePorts",
+            "insufficient usable storage", "give /dev/shm at least 256 MB",
+            "low storage threshold", "free disk space",
+            "unresolved", "make the names in cluster.members resolvable",
+            "segmentFile=", "none, the node checks its Raft log and resyncs if it is damaged",
+            "recording start", "none, the node that is behind resyncs",
+            "timeout", "check with epona doctor that UDP passes between the nodes");
+
+    private final Runnable onUnreadableLog;
+    private final LongSupplier nanoTime;
+    private final Map<String, Repeats> byKind = new HashMap<>();
+
+    private static final class Repeats {
+        private long loggedNs;
+        private long count;
+    }
+
+    /** @param onUnreadableLog called when the archive fails to read a recording */
+    public AeronErrorLogger(Runnable onUnreadableLog, LongSupplier nanoTime) {
+        this.onUnreadableLog = onUnreadableLog;
+        this.nanoTime = nanoTime;
+    }
+
+    void onArchiveError(Throwable cause) {
+        if (UNREADABLE_LOG.matcher(cause.toString()).matches()) {
+            onUnreadableLog.run();
+        }
+        onError(cause);
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        if (cause instanceof AeronException known && known.category() == AeronException.Category.WARN) {
+            // Elections report their ordinary course this way.
+            LOGGER.debug("replication: {}", cause.getMessage());
+        } else {
+            line(cause.toString()).ifPresent(LOGGER::warn);
+        }
+    }
+
+    /** What to log of an error, if anything. */
+    synchronized Optional<String> line(String cause) {
+        if (byKind.size() == MAX_KINDS) {
+            byKind.clear();
+        }
+        long nowNs = nanoTime.getAsLong();
+        Repeats repeats = byKind.computeIfAbsent(NUMBERS.matcher(cause).replaceAll(""), kind -> new Repeats());
+        if (repeats.count++ == 0) {
+            repeats.loggedNs = nowNs;
+            return Optional.of("replication error: cause=" + cause + " remedy=" + remedy(cause));
+        } else if (nowNs - repeats.loggedNs < REPEAT_NS) {
+            return Optional.empty();
+        }
+        repeats.loggedNs = nowNs;
+        return Optional.of("replication error repeats: count=" + repeats.count + " cause=" + cause);
+    }
+
+    private static String remedy(String cause) {
+        return new TreeMap<>(REMEDIES)
+                .entrySet().stream()
+                        .filter(each -> cause.contains(each.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElse("none unless epona cluster status keeps showing a node that is not healthy");
+    }
+}

@@ -1,0 +1,279 @@
+package io.epona.cluster.raft;
+
+import io.aeron.Aeron;
+import io.aeron.cluster.ClusterControl;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.ElectionState;
+import io.aeron.cluster.service.Cluster;
+import io.aeron.driver.MediaDriver;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.Place;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.net.AeronUdpSocketSelector;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.progress.ReplicationMonitor;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Methods are for any thread. */
+public final class AeronNodeLifecycle implements AutoCloseable {
+    public static final long NOT_LEADER = -1;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(AeronNodeLifecycle.class);
+
+    /** Aeron's timers need a turn now and then: often in an election, and for retransmissions soon after traffic. */
+    private static final long ELECTION_TICK_MS = 1;
+
+    private static final long BUSY_TICK_MS = 5;
+    private static final long IDLE_TICK_MS = 30;
+    private static final long STATUS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final NodeSettings settings;
+    private final ClusterSocketFactory network;
+    private final AeronErrorLogger errors;
+    private final ClusterNodeCounters counters;
+    private final IntPredicate answersProbes;
+    private final RaftCommittedEventQueue events;
+    private final Runnable onChange;
+    private final AeronUdpSocketSelector sockets;
+    private final AeronAgentLoop loop;
+    private final AeronAgentLauncher agents;
+    private final PendingRaftProposals proposals;
+    private final RaftTaskQueue tasks;
+    private final Thread thread = new Thread(this::run, "epona-raft");
+    private final CompletableFuture<Void> launched = new CompletableFuture<>();
+    private final int datagramLength;
+    private Aeron client;
+    private ReplicationMonitor replication;
+    private long electedNs;
+    private RaftLogArchive archive;
+    private ElectionState election = ElectionState.INIT;
+    private boolean isLogMoving;
+
+    private volatile RaftStatus status;
+    private volatile long statusDueNs = System.nanoTime();
+    private volatile long leaderTerm = NOT_LEADER;
+    private volatile long restartedElections;
+    private volatile Throwable fault;
+    private volatile boolean isStopping;
+
+    /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
+    public AeronNodeLifecycle(
+            NodeSettings settings,
+            ClusterSocketFactory network,
+            AeronErrorLogger errors,
+            ClusterNodeCounters counters,
+            IntPredicate answersProbes,
+            RaftLogStartupRepair.Recovered log,
+            Runnable onChange)
+            throws IOException {
+        this.settings = settings;
+        this.network = network;
+        this.errors = errors;
+        this.counters = counters;
+        this.answersProbes = answersProbes;
+        this.onChange = onChange;
+        events = new RaftCommittedEventQueue(onChange);
+        sockets = network.openSockets();
+        loop = new AeronAgentLoop(sockets);
+        agents = new AeronAgentLauncher(settings, loop, errors);
+        proposals = new PendingRaftProposals(loop);
+        tasks = new RaftTaskQueue(loop::wake);
+        status = RaftStatus.starting(log.extent());
+        int mtu = log.mtu() == 0 ? settings.mtu() : log.mtu();
+        datagramLength = network.datagramLength(mtu);
+    }
+
+    /** Blocks until the agents are launched. */
+    public void start() throws IOException {
+        thread.start();
+        try {
+            launched.join();
+        } catch (CompletionException e) {
+            close();
+            throw new IOException(
+                    "consensus module cannot start: " + e.getCause().getMessage(), e.getCause());
+        }
+    }
+
+    private void run() {
+        try {
+            launch();
+            launched.complete(null);
+            while (!isStopping && fault == null && !agents.hasEnded()) {
+                turn();
+            }
+        } catch (Throwable e) {
+            if (!launched.completeExceptionally(e) && !isStopping) {
+                errors.onError(e);
+            }
+        } finally {
+            isStopping = true;
+            leaderTerm = NOT_LEADER;
+            onChange.run();
+            CloseHelper.closeAll(errors, proposals::disconnect, agents::close, sockets);
+        }
+    }
+
+    private void launch() throws IOException {
+        MediaDriver.Context driver = sockets.install(new MediaDriver.Context()).nameResolver(network.addresses());
+        agents.launch(driver, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
+        client = agents.connect();
+        archive = new RaftLogArchive(settings, agents, client, status.log());
+        List<String> endpoints =
+                settings.members().stream().map(MemberEndpoints::consensus).toList();
+        replication =
+                new ReplicationMonitor(client, agents.module(), endpoints, sockets, datagramLength, answersProbes);
+        IntSupplier consensus = agents.consensusCycle();
+        loop.consensus.set(() -> {
+            int work = consensus.getAsInt();
+            if (!agents.hasEnded()) {
+                observeElection();
+            }
+            return work;
+        });
+    }
+
+    private void turn() {
+        tasks.runWaiting();
+        client.conductorAgentInvoker().invoke();
+        boolean isOfferPending = proposals.offer(client, leaderTerm);
+        boolean hasMoved = loop.turn(leaderTerm != NOT_LEADER);
+        replication.poll();
+        if (System.nanoTime() - statusDueNs >= 0 && !agents.hasEnded()) {
+            publishStatus();
+        }
+        if (!hasMoved) {
+            boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
+            loop.await(isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS);
+        }
+    }
+
+    /** A leader that is cut off learns it here, long before anything comes through the log. */
+    private void observeElection() {
+        ConsensusModule.Context module = agents.module();
+        ElectionState next = ElectionState.get(module.electionStateCounter());
+        if (next == election) {
+            return;
+        }
+        LOGGER.debug("election: from={} to={}", election, next);
+        if (election == ElectionState.CLOSED) {
+            counters.elections.incrementAndGet();
+        } else if (next == ElectionState.INIT) {
+            restartedElections++;
+        }
+        election = next;
+        electedNs = System.nanoTime();
+        boolean isLeader = next == ElectionState.CLOSED
+                && Cluster.Role.get(module.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
+        leaderTerm = isLeader ? module.leadershipTermIdCounter().get() : NOT_LEADER;
+        publishStatus();
+        onChange.run();
+    }
+
+    private void publishStatus() {
+        ConsensusModule.Context module = agents.module();
+        Role role = election != ElectionState.CLOSED
+                ? Role.ELECTING
+                : leaderTerm == NOT_LEADER ? Role.FOLLOWER : Role.LEADER;
+        RaftLogExtent log = archive.extent();
+        isLogMoving = log.end() != status.log().end();
+        long term = module.leadershipTermIdCounter().get();
+        status = new RaftStatus(
+                role,
+                term,
+                module.commitPositionCounter().get(),
+                log,
+                archive.termBases(),
+                electedNs,
+                replication.update(term, log.end()));
+        statusDueNs = System.nanoTime() + STATUS_INTERVAL_NS;
+    }
+
+    public RaftCommittedEventQueue events() {
+        return events;
+    }
+
+    /** At most 100 ms old while the Raft thread runs. */
+    public RaftStatus status() {
+        return status;
+    }
+
+    /** Whether the Raft thread is overdue with its status by this much. */
+    public boolean isStalled(long durationMs) {
+        return !isStopping && System.nanoTime() - statusDueNs > TimeUnit.MILLISECONDS.toNanos(durationMs);
+    }
+
+    /** The term that this node leads, or {@link #NOT_LEADER}. */
+    public long leaderTerm() {
+        return leaderTerm;
+    }
+
+    public List<StackTraceElement> stack() {
+        return List.of(thread.getStackTrace());
+    }
+
+    public boolean hasEnded() {
+        return isStopping;
+    }
+
+    /** The failure of the service, which a restart cannot fix, or null. */
+    public Throwable fault() {
+        return fault;
+    }
+
+    public void propose(Place place, byte[] batch) {
+        proposals.add(place, batch);
+        loop.wake();
+    }
+
+    /** Makes all nodes take a snapshot, if this one is the leader and none is in progress. */
+    public void takeSnapshot() {
+        tasks.submit(
+                () -> ClusterControl.ToggleState.SNAPSHOT.toggle(agents.module().controlToggleCounter()));
+    }
+
+    /** Purges the log before a snapshot, unless it is pinned. */
+    public void purgeBefore(long snapshot) {
+        tasks.submit(() -> archive.purgeBefore(snapshot));
+    }
+
+    /** Pins the Raft log for another node to copy. Blocks shortly. */
+    public ResyncPinnedFiles pin() throws IOException {
+        return tasks.call(() -> {
+            // Aeron truncates its log only when it starts an election over.
+            long before = restartedElections;
+            ResyncPinnedFiles pinned = archive.pin();
+            return new ResyncPinnedFiles(
+                    pinned.files(),
+                    pinned.logEnd(),
+                    () -> pinned.release().getAsBoolean() && !isStopping && restartedElections == before);
+        });
+    }
+
+    /** Blocks until the Raft thread has ended. */
+    @Override
+    public void close() {
+        if (!isStopping) {
+            isStopping = true;
+            loop.abortAfter(STOP_LIMIT_NS);
+            loop.wake();
+        }
+        ClusterNodeThreads.join(thread);
+    }
+}

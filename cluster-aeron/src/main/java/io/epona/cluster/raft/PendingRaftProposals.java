@@ -1,0 +1,184 @@
+package io.epona.cluster.raft;
+
+import io.aeron.Aeron;
+import io.aeron.Publication;
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.exceptions.AeronException;
+import io.epona.broker.replica.Place;
+import io.epona.cluster.log.RaftProposalFragment;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's uncommitted proposals. Aeron does not acknowledge an ingress message, and silently drops one for a
+ * closed session. So a batch is kept until it is committed, and all kept batches are offered again on each new session.
+ * Confined to the Raft thread, except for {@link #add}.
+ */
+final class PendingRaftProposals {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PendingRaftProposals.class);
+
+    /** An eighth of a term of the log is the most that Aeron takes at once, its own headers included. */
+    private static final int MAX_CONTENT = 1 << 20;
+
+    private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Queue<Proposal> incoming = new ConcurrentLinkedQueue<>();
+    private final ArrayDeque<Proposal> offered = new ArrayDeque<>();
+    private final ArrayDeque<Proposal> waiting = new ArrayDeque<>();
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[RaftProposalFragment.HEADER_LENGTH + MAX_CONTENT]);
+    private final IdleStrategy idle;
+    private AeronCluster.AsyncConnect connecting;
+    private AeronCluster session;
+    private long lastOfferNs;
+    private long term = AeronNodeLifecycle.NOT_LEADER;
+
+    private static final class Proposal {
+        private final Place place;
+        private final byte[] batch;
+        private int part;
+        private int start;
+
+        Proposal(Place place, byte[] batch) {
+            this.place = place;
+            this.batch = batch;
+        }
+    }
+
+    PendingRaftProposals(IdleStrategy idle) {
+        this.idle = idle;
+    }
+
+    /** Any thread. */
+    void add(Place place, byte[] batch) {
+        incoming.add(new Proposal(place, batch));
+    }
+
+    /** A batch is committed, and with it all earlier ones. */
+    void onCommitted(Place place) {
+        removeUpTo(place, offered);
+        if (offered.isEmpty()) {
+            removeUpTo(place, waiting);
+        }
+    }
+
+    private static void removeUpTo(Place place, ArrayDeque<Proposal> proposals) {
+        while (!proposals.isEmpty() && proposals.peekFirst().place.compareTo(place) <= 0) {
+            proposals.removeFirst();
+        }
+    }
+
+    /**
+     * Offers what there is, as far as Aeron takes it.
+     *
+     * @param leaderTerm the term that this node leads; nobody waits for the proposals of any other
+     * @return whether something is left that should be tried again soon
+     */
+    boolean offer(Aeron aeron, long leaderTerm) {
+        if (leaderTerm != term) {
+            term = leaderTerm;
+            disconnect();
+            waiting.clear();
+            offered.clear();
+        }
+        for (Proposal next = incoming.poll(); next != null; next = incoming.poll()) {
+            if (next.place.term() == term) {
+                waiting.addLast(next);
+            }
+        }
+        return term != AeronNodeLifecycle.NOT_LEADER && offerWaiting(aeron);
+    }
+
+    private boolean offerWaiting(Aeron aeron) {
+        try {
+            if (session == null && !connect(aeron)) {
+                return true;
+            }
+            session.pollEgress();
+            while (!waiting.isEmpty()) {
+                long result = offer(waiting.peekFirst());
+                if (result == Publication.CLOSED || result == Publication.NOT_CONNECTED || session.isClosed()) {
+                    reconnect();
+                    return true;
+                } else if (result < 0) {
+                    return true;
+                }
+                lastOfferNs = System.nanoTime();
+            }
+            if (session.isClosed()) {
+                reconnect();
+            } else if (System.nanoTime() - lastOfferNs > KEEP_ALIVE_NS && session.sendKeepAlive()) {
+                lastOfferNs = System.nanoTime();
+            }
+        } catch (AeronException e) {
+            LOGGER.info("proposals are offered anew: cause={}", e.getMessage());
+            reconnect();
+            return true;
+        }
+        return false;
+    }
+
+    private boolean connect(Aeron aeron) {
+        if (connecting == null) {
+            connecting = AeronCluster.asyncConnect(new AeronCluster.Context()
+                    .aeron(aeron)
+                    .ownsAeronClient(false)
+                    .ingressChannel(AeronAgentLauncher.INGRESS_CHANNEL)
+                    .idleStrategy(idle)
+                    .egressChannel("aeron:ipc?term-length=64k")
+                    .egressListener((clusterSession, timestamp, buffer, offset, length, header) -> {}));
+        }
+        session = connecting.poll();
+        if (session != null) {
+            connecting = null;
+            lastOfferNs = System.nanoTime();
+        }
+        return session != null;
+    }
+
+    private long offer(Proposal proposal) {
+        while (true) {
+            int length = Math.min(MAX_CONTENT, proposal.batch.length - proposal.start);
+            boolean isLast = proposal.start + length == proposal.batch.length;
+            RaftProposalFragment.writeHeader(frame, proposal.place, proposal.part, isLast);
+            frame.putBytes(RaftProposalFragment.HEADER_LENGTH, proposal.batch, proposal.start, length);
+            long result = session.offer(frame, 0, RaftProposalFragment.HEADER_LENGTH + length);
+            if (result < 0) {
+                return result;
+            }
+            proposal.part++;
+            proposal.start += length;
+            if (isLast) {
+                offered.addLast(waiting.removeFirst());
+                return result;
+            }
+        }
+    }
+
+    private void reconnect() {
+        disconnect();
+        while (!offered.isEmpty()) {
+            waiting.addFirst(offered.removeLast());
+        }
+        waiting.forEach(proposal -> {
+            proposal.part = 0;
+            proposal.start = 0;
+        });
+    }
+
+    void disconnect() {
+        if (connecting != null) {
+            connecting.close();
+            connecting = null;
+        }
+        if (session != null) {
+            session.close();
+            session = null;
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.epona.cluster.raft;
+
+import io.aeron.ExclusivePublication;
+import io.aeron.Image;
+import io.aeron.Publication;
+import io.aeron.cluster.codecs.CloseReason;
+import io.aeron.cluster.service.ClientSession;
+import io.aeron.cluster.service.Cluster;
+import io.aeron.cluster.service.ClusteredService;
+import io.aeron.logbuffer.Header;
+import io.epona.broker.replica.Place;
+import io.epona.broker.replica.ReplicationBatchAssembler;
+import io.epona.cluster.log.RaftProposalFragment;
+import java.io.ByteArrayOutputStream;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The clustered service: receives committed Raft entries from Aeron, and queues the complete batches. Aeron would
+ * swallow an exception and continue with the next entry, so that this node diverged silently; any failure therefore
+ * takes the node out of the cluster.
+ */
+final class RaftCommitReceiver implements ClusteredService {
+    private static final int SNAPSHOT_CHUNK = 32 * 1024;
+    private static final int FRAGMENTS = 10;
+
+    private final RaftCommittedEventQueue events;
+    private final Consumer<Place> onCommitted;
+    private final Consumer<Throwable> onFault;
+    private final ReplicationBatchAssembler order = new ReplicationBatchAssembler();
+    private final RaftProposalFragment frame = new RaftProposalFragment();
+    private Cluster cluster;
+    private boolean isFaulty;
+
+    RaftCommitReceiver(RaftCommittedEventQueue events, Consumer<Place> onCommitted, Consumer<Throwable> onFault) {
+        this.onCommitted = onCommitted;
+        this.events = events;
+        this.onFault = onFault;
+    }
+
+    /** Without room the service must skip its turn: if it waited, the node would send no heartbeats. */
+    boolean hasRoom() {
+        return !events.isFull();
+    }
+
+    private void guard(Runnable step) {
+        if (isFaulty) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (Throwable e) {
+            isFaulty = true;
+            onFault.accept(e);
+        }
+    }
+
+    @Override
+    public void onStart(Cluster startedCluster, Image snapshot) {
+        cluster = startedCluster;
+        if (snapshot != null) {
+            order.restore(read(snapshot, cluster.idleStrategy()));
+        }
+    }
+
+    private static byte[] read(Image snapshot, IdleStrategy idle) {
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        while (!snapshot.isEndOfStream()) {
+            int fragments = snapshot.poll(
+                    (buffer, offset, length, header) -> {
+                        byte[] chunk = new byte[length];
+                        buffer.getBytes(offset, chunk);
+                        state.writeBytes(chunk);
+                    },
+                    FRAGMENTS);
+            if (fragments == 0 && snapshot.isClosed()) {
+                throw new IllegalStateException("snapshot ended early: length=" + state.size());
+            }
+            idle.idle(fragments);
+        }
+        return state.toByteArray();
+    }
+
+    @Override
+    public void onSessionMessage(
+            ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
+        guard(() -> {
+            frame.wrap(buffer, offset, length);
+            if (order.accept(
+                    frame.place(),
+                    frame.part(),
+                    frame.isLast(),
+                    buffer,
+                    frame.contentOffset(),
+                    frame.contentLength())) {
+                byte[] batch = new byte[order.batchLength()];
+                order.batch().getBytes(0, batch);
+                onCommitted.accept(frame.place());
+                events.add(new RaftCommittedEventQueue.Batch(frame.place(), batch, header.position()));
+            }
+        });
+    }
+
+    @Override
+    public void onNewLeadershipTermEvent(
+            long term,
+            long logPosition,
+            long timestamp,
+            long termBaseLogPosition,
+            int leader,
+            int logSession,
+            TimeUnit timeUnit,
+            int appVersion) {
+        guard(() -> {
+            order.onTerm(term);
+            events.add(new RaftCommittedEventQueue.Term(term));
+        });
+    }
+
+    @Override
+    public void onTakeSnapshot(ExclusivePublication snapshot) {
+        UnsafeBuffer state = new UnsafeBuffer(order.save());
+        int offset = 0;
+        while (offset < state.capacity()) {
+            int length = Math.min(SNAPSHOT_CHUNK, state.capacity() - offset);
+            long result = snapshot.offer(state, offset, length);
+            if (result > 0) {
+                offset += length;
+            } else if (result == Publication.CLOSED || result == Publication.NOT_CONNECTED) {
+                throw new IllegalStateException("snapshot cannot be written: result=" + result);
+            } else {
+                cluster.idleStrategy().idle();
+            }
+        }
+        events.add(new RaftCommittedEventQueue.Snapshot(cluster.logPosition()));
+    }
+
+    @Override
+    public void onSessionOpen(ClientSession session, long timestamp) {
+        // The leader is identified by its proposals.
+    }
+
+    @Override
+    public void onSessionClose(ClientSession session, long timestamp, CloseReason reason) {
+        // The proposer is notified too, and opens another session.
+    }
+
+    @Override
+    public void onTimerEvent(long correlationId, long timestamp) {
+        // There are no timers.
+    }
+
+    @Override
+    public void onRoleChange(Cluster.Role newRole) {
+        // This callback comes late on a partitioned node; the role counter is quicker.
+    }
+
+    @Override
+    public void onTerminate(Cluster terminated) {
+        // The cluster is never terminated as a whole.
+    }
+}

@@ -1,0 +1,66 @@
+package io.epona.cluster.raft;
+
+import io.epona.broker.replica.Place;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Committed events that this node has yet to apply, queued from the Raft thread to the node's own. */
+public final class RaftCommittedEventQueue {
+    private static final long MAX_LENGTH = 64L << 20;
+
+    private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicLong length = new AtomicLong();
+    private final Runnable onAdded;
+
+    /** @param onAdded called when there is something to take, on the thread that added it */
+    RaftCommittedEventQueue(Runnable onAdded) {
+        this.onAdded = onAdded;
+    }
+
+    /** An event that all nodes apply in the same order. */
+    public sealed interface Event {
+        /** Its approximate size in memory. */
+        default int length() {
+            return 0;
+        }
+    }
+
+    /** A term begins. */
+    public record Term(long number) implements Event {}
+
+    /** A batch is committed. */
+    public record Batch(Place place, byte[] bytes, long logPosition) implements Event {
+        @Override
+        public int length() {
+            return bytes.length;
+        }
+    }
+
+    /** A snapshot was taken, so a restart need not replay the log before it. */
+    public record Snapshot(long logPosition) implements Event {}
+
+    /** Whether the queue is full. The node then falls behind, and later catches up from the leader's Raft log. */
+    boolean isFull() {
+        return length.get() > MAX_LENGTH;
+    }
+
+    void add(Event event) {
+        length.addAndGet(event.length());
+        queue.add(event);
+        onAdded.run();
+    }
+
+    public boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    /** The next one, null if there is none. */
+    public Event poll() {
+        Event event = queue.poll();
+        if (event != null) {
+            length.addAndGet(-event.length());
+        }
+        return event;
+    }
+}

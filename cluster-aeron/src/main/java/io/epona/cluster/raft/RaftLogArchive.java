@@ -1,0 +1,161 @@
+package io.epona.cluster.raft;
+
+import io.aeron.Aeron;
+import io.aeron.archive.client.AeronArchive;
+import io.aeron.archive.client.ArchiveException;
+import io.aeron.archive.status.RecordingPos;
+import io.aeron.cluster.RecordingLog;
+import io.aeron.exceptions.AeronException;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.files.ResyncedNodeFile;
+import io.epona.cluster.log.PurgedRaftSegments;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.agrona.concurrent.status.CountersReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Raft log in the running archive: how far it reaches, purging, and pinning for a copy. Confined to the Raft thread. */
+final class RaftLogArchive {
+    private static final Logger LOGGER = LoggerFactory.getLogger(RaftLogArchive.class);
+
+    private final NodeSettings settings;
+    private final AeronAgentLauncher agents;
+    private final Aeron client;
+    private final AtomicInteger pinCount = new AtomicInteger();
+    private final Set<Long> purgedSnapshots = new HashSet<>();
+    private NavigableMap<Long, Long> termBases = new TreeMap<>();
+    private long start;
+    private long end;
+
+    /** @param recovered the log as it was before Aeron started */
+    RaftLogArchive(NodeSettings settings, AeronAgentLauncher agents, Aeron client, RaftLogExtent recovered) {
+        this.settings = settings;
+        this.agents = agents;
+        this.client = client;
+        start = recovered.start();
+        end = recovered.end();
+    }
+
+    private RecordingLog terms() {
+        return agents.module().recordingLog();
+    }
+
+    RaftLogExtent extent() {
+        RecordingLog.Entry last = terms().findLastTerm();
+        if (last == null) {
+            return RaftLogExtent.EMPTY;
+        }
+        CountersReader counters = client.countersReader();
+        int recorded = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
+        end = recorded >= 0
+                ? counters.getCounterValue(recorded)
+                : Math.max(end, agents.module().commitPositionCounter().get());
+        return new RaftLogExtent(last.leadershipTermId, start, end);
+    }
+
+    /** Never changed afterwards. */
+    NavigableMap<Long, Long> termBases() {
+        RecordingLog.Entry last = terms().findLastTerm();
+        if (last != null && !termBases.containsKey(last.leadershipTermId)) {
+            termBases = new TreeMap<>();
+            for (RecordingLog.Entry entry : terms().entries()) {
+                if (entry.type == RecordingLog.ENTRY_TYPE_TERM && entry.isValid) {
+                    termBases.put(entry.leadershipTermId, entry.termBaseLogPosition);
+                }
+            }
+        }
+        return termBases;
+    }
+
+    private AeronArchive connect() {
+        return AeronArchive.connect(agents.archiveClient().aeron(client).ownsAeronClient(false));
+    }
+
+    /** Deletes the whole files of the log that lie before a snapshot, and earlier snapshots. */
+    void purgeBefore(long snapshot) {
+        if (pinCount.get() > 0) {
+            return;
+        }
+        try (AeronArchive archive = connect()) {
+            long log = terms().findLastTermRecordingId();
+            int segmentLength = RaftLogStartupRepair.segmentLength(settings.directory(), log);
+            long newStart =
+                    AeronArchive.segmentFileBasePosition(start, snapshot, NodeSettings.LOG_TERM_LENGTH, segmentLength);
+            if (newStart > start) {
+                PurgedRaftSegments purged = new PurgedRaftSegments(
+                        RaftLogStartupRepair.archive(settings.directory()), log, start, newStart, segmentLength);
+                try (purged) {
+                    archive.purgeSegments(log, newStart);
+                }
+                LOGGER.info("Raft log purged: start={} end={} snapshot={}", start, newStart, snapshot);
+                start = newStart;
+            }
+            for (RecordingLog.Entry entry : terms().entries()) {
+                if (entry.type == RecordingLog.ENTRY_TYPE_SNAPSHOT
+                        && entry.logPosition < snapshot
+                        && purgedSnapshots.add(entry.recordingId)) {
+                    purge(archive, entry.recordingId);
+                }
+            }
+        } catch (AeronException | IOException | NodeResyncRequiredException e) {
+            // A follower may be replaying it. The next snapshot brings another attempt.
+            LOGGER.info("Raft log is not purged yet: snapshot={} cause={}", snapshot, e.getMessage());
+        }
+    }
+
+    private static void purge(AeronArchive archive, long recording) {
+        try {
+            archive.purgeRecording(recording);
+        } catch (ArchiveException e) {
+            if (e.errorCode() != ArchiveException.UNKNOWN_RECORDING) {
+                throw e;
+            }
+        }
+    }
+
+    /** The files as far as they are written. Nothing is purged until they are released. */
+    ResyncPinnedFiles pin() throws IOException {
+        long log = terms().findLastTermRecordingId();
+        long recorded;
+        try (AeronArchive archive = connect()) {
+            recorded = archive.getMaxRecordedPosition(log);
+        }
+        List<ResyncedNodeFile> files = new ArrayList<>();
+        for (Path file : RaftLogStartupRepair.indexFiles(settings.directory())) {
+            files.add(ResyncedNodeFile.copy(file.getParent().getFileName().toString(), file));
+        }
+        Map<Long, Long> snapshotLengths = RaftLogStartupRepair.closedLengths(settings.directory());
+        try (DirectoryStream<Path> list =
+                Files.newDirectoryStream(RaftLogStartupRepair.archive(settings.directory()), "*.rec")) {
+            for (Path file : list) {
+                String[] parts =
+                        file.getFileName().toString().replace(".rec", "").split("-", 2);
+                long id = Long.parseLong(parts[0]);
+                long base = Long.parseLong(parts[1]);
+                long length =
+                        id == log ? Math.min(Files.size(file), recorded - base) : snapshotLengths.getOrDefault(id, 0L);
+                // What was purged may still be waiting for its deletion.
+                if (length > 0 && (id != log || base >= start)) {
+                    files.add(ResyncedNodeFile.of("archive", file, length));
+                }
+            }
+        }
+        pinCount.incrementAndGet();
+        return new ResyncPinnedFiles(files, recorded, () -> pinCount.decrementAndGet() >= 0);
+    }
+}
