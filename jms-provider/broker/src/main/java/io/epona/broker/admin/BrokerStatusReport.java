@@ -112,11 +112,11 @@ final class BrokerStatusReport implements Report {
             }
         }
         DequeueCounters exits = deliveries.statistics().all();
-        InMemoryMessageStore memory = state.stores().memory();
+        InMemoryMessageStore memory = state.memory();
         BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
         MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
-        PendingCorruptionReports damage = state.stores().damage();
+        PendingCorruptionReports damage = state.damage();
         page.add(
                 startedMs,
                 nowMs,

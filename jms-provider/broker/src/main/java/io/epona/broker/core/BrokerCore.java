@@ -15,7 +15,6 @@ import io.epona.broker.collections.DeadlineHeap;
 import io.epona.broker.delivery.BacklogIndexUpdater;
 import io.epona.broker.delivery.DeadLetterMover;
 import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.delivery.DeliveryScheduler.DequeueHandlers;
 import io.epona.broker.delivery.DeliveryStatistics;
 import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.ExpiredMessageHandler;
@@ -26,6 +25,7 @@ import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.flow.FlowControl;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.inbound.ClientRequestDecoder;
@@ -50,10 +50,11 @@ import io.epona.broker.retention.DestinationRetention;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerFrameEncoder;
-import io.epona.broker.session.BrokerSessionDependencies;
+import io.epona.broker.session.BrokerSessionFactory;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
 import io.epona.broker.session.QueueBrowseHandler;
@@ -62,10 +63,12 @@ import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.JournaledState;
-import io.epona.broker.transaction.TransactionDependencies;
+import io.epona.broker.transaction.LargeTransactionCommitter;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.TransactionStatusCheckSender;
 import io.epona.broker.transaction.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchCompleter;
+import io.epona.broker.transaction.XaBranchDeadLetterSender;
 import io.epona.broker.transaction.XaReplayWindows;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
@@ -92,12 +95,19 @@ import org.agrona.concurrent.EpochClock;
 public final class BrokerCore {
     private static final long STOP_PAUSE_NS = 100_000;
 
+    private final BrokerCoreSettings settings;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
     private final IndexedJournal log;
     private final BrokerState state;
-    private final BrokerSessionDependencies service;
+    private final AccessControl access;
+    private final FlowControl flow;
+    private final DeliveryScheduler deliveries;
+    private final ResponsesAwaitingDurability confirmations;
+    private final XaBranchAssociations branches;
+    private final LargeTransactionCommitter largeCommitter;
+    private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
     private final SubscriptionCatchUpCoordinator catchUp;
     private final TemporaryDestinationHandler temporaryRequests;
     private final ConnectionAcceptor acceptor;
@@ -119,6 +129,7 @@ public final class BrokerCore {
      */
     public BrokerCore(BrokerCoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
+        this.settings = settings;
         this.loop = loop;
         this.clock = clock;
         DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
@@ -126,24 +137,18 @@ public final class BrokerCore {
         this.state = BrokerState.empty(settings, policies, deadlines, this::onWork, clock);
         BrokerRecovery recovery = new BrokerRecovery(state);
         this.journal = opener.open(recovery);
-        recovery.finish(clock.time());
-        state.publisher().numbers().skipIfClockWentBack();
-        state.open(journal);
-        // These queues cannot be consumed, but compaction must stall rather than drop their messages.
-        recovery.unknownQueues().forEach(state.stores().references()::retainAll);
+        finishRecovery(recovery);
         this.log = new IndexedJournal(journal, policies::indexedProperties, loop);
-        QueuedMessageReader reader = new QueuedMessageReader(journal, state.stores());
-        ProducerThrottle throttle =
-                new ProducerThrottle(loop, journal, state.stores().memory(), settings, clock);
-        MessageRemover removal = new MessageRemover(state.stores());
+        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.damage());
+        ProducerThrottle throttle = new ProducerThrottle(loop, journal, state.memory(), settings, clock);
+        MessageRemover removal = new MessageRemover(state.effects(), state.references(), state.memory());
         DeliveryStatistics traffic = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
                 journal, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
         RedeliveryHandler returns = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
-        DequeueHandlers handlers = new DequeueHandlers(removal, expiry, returns, traffic);
-        DeliveryScheduler deliveries = new DeliveryScheduler(
-                log, clock, policies, handlers, reader, state.stores().origins());
+        this.deliveries =
+                new DeliveryScheduler(log, clock, policies, removal, expiry, returns, traffic, reader, state.origins());
         BacklogIndexRegistry backlogs = state.destinations().targets().backlogs();
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
@@ -151,59 +156,85 @@ public final class BrokerCore {
                 new BacklogIndexUpdater(backlogs, deliveries, state.publisher(), state.effects(), clock);
         MessageDeadlineTimer dueMessages =
                 new MessageDeadlineTimer(deadlines, expiry, returns, deadLetters, loop, clock);
-        this.service = sessionDependencies(
-                settings,
-                new AccessControl(settings.users(), new LoginFailureBackoff(clock)),
-                loop,
-                state,
-                deliveries,
-                space(settings, state, reader, throttle));
+        this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
+        this.confirmations = new ResponsesAwaitingDurability(deliveries.stages());
+        this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
+        this.largeCommitter = largeCommitter(reader);
         this.catchUp =
                 new SubscriptionCatchUpCoordinator(loop, state, deliveries, throttle, log, clock, settings.isDurable());
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
-        this.connections = new ConnectionRegistry(service);
-        this.gracePeriod = new ClientResumeGracePeriod(service, connections);
+        this.branches = branchAssociations();
+        this.connections = connectionRegistry(throttle);
+        this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
         throttle.heap().setCensus(new HeapUsageCounter(state, connections));
         this.scheduler = scheduler();
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
-        this.acceptor = new ConnectionAcceptor(service, connections, requests(policies));
-        List<JournaledState> recorded = new ArrayList<>(state.journaledParts());
-        recorded.add(connections);
+        this.acceptor = acceptor(throttle.heap(), requests(policies));
+        List<JournaledState> recorded = journaledParts();
 
         this.checkpoints = new BrokerStateCheckpointer(journal, state, recorded, recovery);
         this.quarantine =
                 new DamagedMessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
         this.audit = new BrokerConsistencyCheck(state, journal, recovery.unknownQueues());
-        JournalMaintenance maintenance = maintenance(policies, recorded);
-        this.dutyCycle = new DutyCycle(service, journal, backlogIndexer, dueMessages, overflow, maintenance);
+        this.dutyCycle = new DutyCycle(
+                loop,
+                state,
+                confirmations,
+                deliveries,
+                flow,
+                journal,
+                backlogIndexer,
+                dueMessages,
+                overflow,
+                maintenance(recorded));
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
 
-    private JournalMaintenance maintenance(DestinationPolicyResolver policies, List<JournaledState> recorded) {
-        DestinationRetention retention = new DestinationRetention(state, log, policies, loop, clock);
+    private void finishRecovery(BrokerRecovery recovery) {
+        recovery.finish(clock.time());
+        state.numbers().skipIfClockWentBack();
+        state.open(journal);
+        // These queues cannot be consumed, but compaction must stall rather than drop their messages.
+        recovery.unknownQueues().forEach(state.references()::retainAll);
+    }
+
+    private List<JournaledState> journaledParts() {
+        List<JournaledState> parts = new ArrayList<>(state.journaledParts());
+        parts.add(connections);
+        return parts;
+    }
+
+    private JournalMaintenance maintenance(List<JournaledState> recorded) {
+        DestinationPolicyResolver policies = state.destinations().policies();
+        DestinationRetention retention = new DestinationRetention(
+                state.destinations(),
+                state.numbers(),
+                state.ages(),
+                state.history(),
+                state.effects(),
+                log,
+                loop,
+                clock);
         JournalRetention retained = new JournalRetention(journal, policies, clock);
         retained.keepFor(log.pins()::oldest, state, retention);
         JournalCompactor compactor = new JournalCompactor(journal, state, recorded, retained, loop::nanoTime);
-        return new JournalMaintenance(service.settings(), loop, log, retention, compactor, checkpoints, gracePeriod);
+        return new JournalMaintenance(settings, loop, log, retention, compactor, checkpoints, gracePeriod);
     }
 
     /** Builds the handlers for all client and administrator requests. */
     private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
-        DeliveryScheduler deliveries = service.deliveries();
-        ProducerThrottle throttle = service.throttle();
-        XaBranchAssociations branches = service.branches();
-        boolean isDurable = service.settings().isDurable();
-        ResponseSender responses = new ResponseSender(service.frames(), service.confirmations(), state.effects());
-        XaBranchCompleter completion = new XaBranchCompleter(
-                branches, service.space(), state.destinations(), deliveries.removal(), deliveries.redelivery());
-        ReportRequestHandler.ReportSources subjects = new ReportRequestHandler.ReportSources(
-                state, deliveries, service.flow(), connections, policies, scheduler, log);
+        ProducerThrottle throttle = flow.throttle();
+        boolean isDurable = settings.isDurable();
+        ResponseSender responses = new ResponseSender(frames, confirmations, state.effects());
+        XaBranchCompleter completion = branchCompleter();
+        ReportRequestHandler.ReportSources subjects =
+                new ReportRequestHandler.ReportSources(state, deliveries, flow, connections, policies, scheduler, log);
         AdminRequestHandler admin =
-                new AdminRequestHandler(state, deliveries, throttle, loop, service.access(), connections, responses);
+                new AdminRequestHandler(state, deliveries, throttle, loop, access, connections, responses);
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
-                        state, deliveries, catchUp, branches, service.flow().backpressure(), responses),
-                new QueueBrowseHandler(state, deliveries, loop, responses),
+                        state.destinations(), deliveries, catchUp, branches, flow.backpressure(), responses, clock),
+                new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
                 temporaryRequests,
                 responses,
                 List.of(
@@ -219,76 +250,97 @@ public final class BrokerCore {
                         new BackupRequestHandler(log, isDurable, loop, responses, clock),
                         new LeaderStepDownHandler(leadership, loop, responses),
                         new XaRequestDecoder(new XaRequestExecutor(branches, completion, loop, responses)),
-                        new ReportRequestHandler(
-                                        subjects,
-                                        catchUp,
-                                        leadership,
-                                        service.settings(),
-                                        service.access(),
-                                        responses,
-                                        clock)
+                        new ReportRequestHandler(subjects, catchUp, leadership, settings, access, responses, clock)
                                 .with("metricsHistory", new MetricsHistoryReport(metrics))));
     }
 
     private TransactionStatusCheckSender transactionChecks() {
         return new TransactionStatusCheckSender(
                 loop,
-                service.throttle(),
+                flow.throttle(),
                 clock,
                 state.branches(),
-                new TransactionStatusCheckSender.CheckSenderContext(
-                        state.destinations(), state.publisher(), state.producers(), state.effects()));
+                state.destinations(),
+                state.publisher(),
+                state.producers(),
+                state.effects());
     }
 
     private CronScheduler scheduler() {
         return new CronScheduler(
                 loop,
-                service.flow(),
+                flow,
                 clock,
-                new CronScheduler.CronSchedulerContext(
-                        state.schedules(),
-                        state.producers(),
-                        state.destinations(),
-                        state.publisher(),
-                        state.effects()));
-    }
-
-    private static TransactionDependencies space(
-            BrokerCoreSettings settings, BrokerState state, QueuedMessageReader reader, ProducerThrottle throttle) {
-        return new TransactionDependencies(
-                state.stores(),
+                state.schedules(),
+                state.producers(),
+                state.destinations(),
                 state.publisher(),
-                state.large(),
-                reader,
-                throttle,
-                settings.isDurable(),
-                settings.limits().transactionMemory(settings.isDurable()));
+                state.effects());
     }
 
-    private static BrokerSessionDependencies sessionDependencies(
-            BrokerCoreSettings settings,
-            AccessControl access,
-            BrokerEventLoop loop,
-            BrokerState state,
-            DeliveryScheduler deliveries,
-            TransactionDependencies space) {
-        return new BrokerSessionDependencies(
+    private XaBranchAssociations branchAssociations() {
+        XaReplayWindows windows = new XaReplayWindows(state.producers(), state.effects());
+        return new XaBranchAssociations(
+                settings,
+                state.effects(),
+                flow.throttle().heap(),
+                state.branches(),
+                windows,
+                loop,
+                deliveries.redelivery());
+    }
+
+    private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
+        return new LargeTransactionCommitter(
+                state.large(), state.publisher(), reader, state.effects(), state.references());
+    }
+
+    private XaBranchCompleter branchCompleter() {
+        XaBranchDeadLetterSender deadLetters = new XaBranchDeadLetterSender(
+                state.destinations(), state.publisher(), deliveries.reader(), state.damage());
+        return new XaBranchCompleter(
+                branches,
+                state.effects(),
+                state.publisher(),
+                largeCommitter,
+                deadLetters,
+                flow.throttle(),
+                deliveries.removal(),
+                deliveries.redelivery());
+    }
+
+    private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
+        Supplier<TransactionSendBuffer> transactions = () -> new TransactionSendBuffer(
+                settings, state.memory(), state.publisher(), state.large(), largeCommitter, throttle);
+        BrokerSessionFactory sessions =
+                new BrokerSessionFactory(state, flow, deliveries, branches, transactions, confirmations, frames);
+        return new ConnectionRegistry(
                 settings,
                 access,
                 loop,
-                state,
-                new ResponsesAwaitingDurability(deliveries.stages()),
-                new BrokerFrameEncoder(),
-                deliveries,
-                new FlowControl(loop, space.throttle(), settings.limits().producerWindow()),
-                space,
-                new XaBranchAssociations(
-                        settings,
-                        space,
-                        state.branches(),
-                        new XaReplayWindows(state.producers(), state.effects()),
-                        loop,
-                        deliveries.redelivery()));
+                clock,
+                frames,
+                throttle.heap(),
+                state.effects(),
+                state.destinations(),
+                temporaryRequests,
+                sessions);
+    }
+
+    private ConnectionAcceptor acceptor(HeapBudget heap, ClientRequestDecoder requests) {
+        SendDestinationRegistry targets = state.destinations().targets();
+        return new ConnectionAcceptor(
+                settings,
+                access,
+                loop,
+                clock,
+                frames,
+                state.effects(),
+                targets,
+                deliveries.statistics(),
+                heap,
+                connections,
+                requests);
     }
 
     /** Opens the journal and replays every record to the handler. */
@@ -305,8 +357,8 @@ public final class BrokerCore {
 
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void startScrubber(long bytesPerSecond) {
-        if (bytesPerSecond > 0 && service.settings().isDurable()) {
-            new JournalCorruptionScanner(journal, state.stores().damage(), loop, clock, bytesPerSecond).begin();
+        if (bytesPerSecond > 0 && settings.isDurable()) {
+            new JournalCorruptionScanner(journal, state.damage(), loop, clock, bytesPerSecond).begin();
         }
     }
 
@@ -317,7 +369,7 @@ public final class BrokerCore {
 
     /** Applies new users and permissions. */
     public void changeUsers(Users users) {
-        service.access().setUsers(users);
+        access.setUsers(users);
         connections.onUsersChanged();
     }
 
@@ -328,12 +380,12 @@ public final class BrokerCore {
      *     text
      */
     public void setReloader(Consumer<Consumer<String>> reloader) {
-        service.access().setReloader(reloader);
+        access.setReloader(reloader);
     }
 
     /** Sets the source of the status report's {@code reloadError}, which must not block. */
     public void setReloadErrors(Supplier<String> errors) {
-        service.access().setReloadErrors(errors);
+        access.setReloadErrors(errors);
     }
 
     /** Caps the effects version at the one that all cluster nodes support. Called on a leader before {@link #start}. */
@@ -348,13 +400,13 @@ public final class BrokerCore {
 
     /** Skips the message numbers that a former leader, whose clock shows this time, may have assigned. Before {@link #start}. */
     public void resumeNumbersAfter(long timeMs) {
-        state.publisher().numbers().advanceTo(timeMs);
+        state.numbers().advanceTo(timeMs);
     }
 
     private void onWork(MessageQueue queue) {
         // During recovery there are no consumers yet.
-        if (service != null) {
-            service.deliveries().schedule(queue);
+        if (flow != null) {
+            deliveries.schedule(queue);
             loop.requestCycle();
         }
     }
@@ -371,7 +423,7 @@ public final class BrokerCore {
         scheduler.begin();
         transactionChecks().begin();
         state.destinations().temporaries().awaitOwners();
-        loop.schedule(service.settings().resumeGraceMs(), temporaryRequests::deleteAbandoned);
+        loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned);
     }
 
     private void activateFormat() {
@@ -405,7 +457,7 @@ public final class BrokerCore {
 
     /** Called when the journal's durable position has advanced. {@link #endCycle} follows. */
     public void onDurable() {
-        service.deliveries().onDurable();
+        deliveries.onDurable();
     }
 
     /** How often a sparse chunk of a queue was compacted. */
@@ -426,7 +478,7 @@ public final class BrokerCore {
         connections.closeAll(code, reason);
         log.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
-        if (isOrderly && service.settings().isDurable()) {
+        if (isOrderly && settings.isDurable()) {
             checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
         }
     }

@@ -2,9 +2,9 @@ package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.JournalEffectWriter;
@@ -26,11 +26,12 @@ final class ClientResumeGracePeriod {
     private final ConnectionRegistry connections;
     private final Queue<MessageQueue> queues = new ArrayDeque<>();
 
-    ClientResumeGracePeriod(BrokerSessionDependencies service, ConnectionRegistry connections) {
-        this.settings = service.settings();
-        this.loop = service.loop();
-        this.effects = service.state().effects();
-        this.destinations = service.state().destinations();
+    ClientResumeGracePeriod(
+            BrokerCoreSettings settings, BrokerEventLoop loop, BrokerState state, ConnectionRegistry connections) {
+        this.settings = settings;
+        this.loop = loop;
+        this.effects = state.effects();
+        this.destinations = state.destinations();
         this.connections = connections;
     }
 

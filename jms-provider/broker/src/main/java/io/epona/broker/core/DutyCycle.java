@@ -3,15 +3,15 @@ package io.epona.broker.core;
 import io.epona.broker.delivery.BacklogIndexUpdater;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.MessageDeadlineTimer;
+import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.delivery.QueueOverflowEvictor;
-import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.flow.FlowControl;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.SparseChunkCompactor;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.GroupCommitDelay;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
-import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
@@ -36,7 +36,7 @@ final class DutyCycle {
     private final BrokerEventLoop loop;
     private final Journal journal;
     private final JournalEffectWriter effects;
-    private final SentMessageRouter publisher;
+    private final MessageNumberSequence numbers;
     private final MessageAges ages;
     private final LongSupplier nanoTime;
     private final DuplicateSendDetector producers;
@@ -52,35 +52,39 @@ final class DutyCycle {
     private boolean isWriteScheduled;
 
     DutyCycle(
-            BrokerSessionDependencies service,
+            BrokerEventLoop loop,
+            BrokerState state,
+            ResponsesAwaitingDurability confirmations,
+            DeliveryScheduler deliveries,
+            FlowControl flow,
             Journal journal,
             BacklogIndexUpdater backlogIndexer,
             MessageDeadlineTimer dueMessages,
             QueueOverflowEvictor overflow,
             JournalMaintenance maintenance) {
-        this.loop = service.loop();
+        this.loop = loop;
         this.journal = journal;
-        this.effects = service.state().effects();
-        this.publisher = service.state().publisher();
-        this.ages = service.state().destinations().targets().ages();
+        this.effects = state.effects();
+        this.numbers = state.numbers();
+        this.ages = state.ages();
         this.nanoTime = loop::nanoTime;
-        this.producers = service.state().producers();
-        this.confirmations = service.confirmations();
-        this.deliveries = service.deliveries();
-        this.flow = service.flow();
+        this.producers = state.producers();
+        this.confirmations = confirmations;
+        this.deliveries = deliveries;
+        this.flow = flow;
         this.backlogIndexer = backlogIndexer;
         this.dueMessages = dueMessages;
         this.overflow = overflow;
-        this.sparseChunks = service.state().destinations().sparseChunks();
+        this.sparseChunks = state.destinations().sparseChunks();
         this.maintenance = maintenance;
         this.groupCommit = new GroupCommitDelay(confirmations, loop);
     }
 
     void run() {
-        publisher.numbers().endCycle();
-        ages.sample(publisher.lastNumber(), nanoTime);
+        numbers.endCycle();
+        ages.sample(numbers.last(), nanoTime);
         if (!journal.isFull()) {
-            publisher.numbers().mark();
+            numbers.mark();
         }
         // Index before expiry and before each dispatch: a new last value replaces the old one even if it leaves the
         // queue at once.

@@ -77,29 +77,25 @@ public final class DeliveryScheduler {
             IndexedJournal log,
             EpochClock clock,
             DestinationPolicyResolver policies,
-            DequeueHandlers ends,
+            MessageRemover removal,
+            ExpiredMessageHandler expiry,
+            RedeliveryHandler redelivery,
+            DeliveryStatistics statistics,
             QueuedMessageReader message,
             RelocationOrigins origins) {
         this.policies = policies;
         this.log = log;
         this.journal = log.journal();
         this.clock = clock;
-        this.removal = ends.removal();
-        this.expiry = ends.expiry();
-        this.redelivery = ends.returns();
-        this.statistics = ends.traffic();
+        this.removal = removal;
+        this.expiry = expiry;
+        this.redelivery = redelivery;
+        this.statistics = statistics;
         this.message = message;
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message::read, origins::originOf);
         this.stages = new MessageStageLatencies(journal);
     }
-
-    /** The collaborators that remove, expire, requeue and count messages. */
-    public record DequeueHandlers(
-            MessageRemover removal,
-            ExpiredMessageHandler expiry,
-            RedeliveryHandler returns,
-            DeliveryStatistics traffic) {}
 
     public MessageRemover removal() {
         return removal;

@@ -32,17 +32,17 @@ public final class MessageNumberSequence {
     /** Whether no number has been assigned since the last duty cycle ended. */
     private boolean isNewCycle;
 
-    MessageNumberSequence(EpochClock clock, JournalEffectWriter effects, boolean isJournalDurable) {
+    public MessageNumberSequence(EpochClock clock, JournalEffectWriter effects, boolean isJournalDurable) {
         this.clock = clock;
         this.effects = effects;
         this.isJournalDurable = isJournalDurable;
     }
 
-    long last() {
+    public long last() {
         return last;
     }
 
-    long take() {
+    public long take() {
         if (isNewCycle) {
             isNewCycle = false;
             advanceTo(clock.time());
@@ -50,7 +50,7 @@ public final class MessageNumberSequence {
         return ++last;
     }
 
-    void resumeAfter(long number) {
+    public void resumeAfter(long number) {
         last = Math.max(last, number);
     }
 

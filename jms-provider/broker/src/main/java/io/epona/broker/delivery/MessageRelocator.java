@@ -35,11 +35,15 @@ public final class MessageRelocator {
 
     private record Entry(QueueEntryChunk chunk, int index) {}
 
-    public MessageRelocator(SentMessageRouter router, MessageStorage stores) {
+    public MessageRelocator(
+            SentMessageRouter router,
+            JournalEffectWriter effects,
+            JournalReferenceCounts references,
+            RelocationOrigins origins) {
         this.router = router;
-        this.effects = stores.effects();
-        this.references = stores.references();
-        this.origins = stores.origins();
+        this.effects = effects;
+        this.references = references;
+        this.origins = origins;
     }
 
     /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */

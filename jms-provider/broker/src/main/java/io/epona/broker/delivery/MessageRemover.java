@@ -19,10 +19,10 @@ public final class MessageRemover {
     private final InMemoryMessageStore memory;
     private long removedCount;
 
-    public MessageRemover(MessageStorage stores) {
-        effects = stores.effects();
-        references = stores.references();
-        memory = stores.memory();
+    public MessageRemover(JournalEffectWriter effects, JournalReferenceCounts references, InMemoryMessageStore memory) {
+        this.effects = effects;
+        this.references = references;
+        this.memory = memory;
     }
 
     /** Whether the journal has the message in this queue, so that its removal must be journaled. */

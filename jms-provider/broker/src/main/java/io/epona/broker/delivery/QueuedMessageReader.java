@@ -46,10 +46,10 @@ public final class QueuedMessageReader {
     private int checksum;
     private boolean isPersistent;
 
-    public QueuedMessageReader(Journal journal, MessageStorage stores) {
+    public QueuedMessageReader(Journal journal, InMemoryMessageStore memory, PendingCorruptionReports damage) {
         this.journal = journal;
-        this.memory = stores.memory();
-        this.damage = stores.damage();
+        this.memory = memory;
+        this.damage = damage;
     }
 
     /**

@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import org.agrona.concurrent.EpochClock;
 
 /**
  * Routes sent messages, stores them in the journal or memory, and adds them to their destination's queues. Event loop
@@ -69,19 +68,15 @@ public final class SentMessageRouter {
             InMemoryMessageStore memory,
             JournalReferenceCounts references,
             HistoryGaps gaps,
-            boolean isJournalDurable,
-            EpochClock clock) {
+            MessageNumberSequence numbers,
+            boolean isJournalDurable) {
         this.gaps = gaps;
         this.destinations = destinations;
         this.references = references;
         this.effects = effects;
         this.memory = memory;
         this.isJournalDurable = isJournalDurable;
-        this.numbers = new MessageNumberSequence(clock, effects, isJournalDurable);
-    }
-
-    public MessageNumberSequence numbers() {
-        return numbers;
+        this.numbers = numbers;
     }
 
     public long lastNumber() {

@@ -1,8 +1,8 @@
 package io.epona.broker.inbound;
 
 import io.epona.broker.access.AccessControl;
-import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
@@ -10,7 +10,6 @@ import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerFrameEncoder;
-import io.epona.broker.session.BrokerSessionDependencies;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.RequestFailureGuard;
 import io.epona.broker.session.SlowConsumerEvent;
@@ -33,6 +32,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ProofDecoder;
 import java.util.Set;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Handles one client socket from accept to close: the handshake, heartbeats and protocol violations. Event loop only.
@@ -61,14 +61,14 @@ public final class ClientSocketHandler {
     }
 
     private final ConnectionAcceptor acceptor;
-    private final BrokerSessionDependencies service;
     private final BrokerCoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
+    private final EpochClock clock;
     private final BrokerFrameEncoder frames;
     private final JournalEffectWriter effects;
-    private final DestinationRegistry destinations;
-    private final DeliveryScheduler deliveries;
+    private final SendDestinationRegistry targets;
+    private final DeliveryStatistics statistics;
     private final ClientSocket peer;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
@@ -82,17 +82,27 @@ public final class ClientSocketHandler {
     private long lastReadNs;
     private boolean hasSent;
 
-    ClientSocketHandler(ConnectionAcceptor acceptor, ClientSocket peer) {
+    ClientSocketHandler(
+            ConnectionAcceptor acceptor,
+            ClientSocket peer,
+            BrokerCoreSettings settings,
+            AccessControl access,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            BrokerFrameEncoder frames,
+            JournalEffectWriter effects,
+            SendDestinationRegistry targets,
+            DeliveryStatistics statistics) {
         this.acceptor = acceptor;
-        this.service = acceptor.service();
-        this.settings = service.settings();
-        this.access = service.access();
-        this.loop = service.loop();
-        this.frames = service.frames();
-        this.effects = service.state().effects();
-        this.destinations = service.state().destinations();
-        this.deliveries = service.deliveries();
         this.peer = peer;
+        this.settings = settings;
+        this.access = access;
+        this.loop = loop;
+        this.clock = clock;
+        this.frames = frames;
+        this.effects = effects;
+        this.targets = targets;
+        this.statistics = statistics;
         this.authenticator = new HandshakeAuthenticator(access, frames, peer);
         this.timer = loop.schedule(
                 Protocol.HANDSHAKE_TIMEOUT_MS,
@@ -164,7 +174,7 @@ public final class ClientSocketHandler {
 
     private void disconnect(DisconnectDecoder frame) {
         if (frame.code() == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
-            deliveries.statistics().onDamagedInTransit();
+            statistics.onDamagedInTransit();
             fail(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
             return;
         }
@@ -237,8 +247,7 @@ public final class ClientSocketHandler {
                             acceptor.runId(),
                             heartbeatMs,
                             settings.resumeGraceMs(),
-                            access.hasPermissionRules()
-                                    || destinations.targets().mayReject(),
+                            access.hasPermissionRules() || targets.mayReject(),
                             effects.format().allows(EffectsSchemaVersions.COMPRESSION)));
         } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
@@ -262,7 +271,7 @@ public final class ClientSocketHandler {
             hasSent = false;
             timer = loop.schedule(heartbeatMs, this::heartbeat);
             if (FlightRecorderDetector.isOn()) {
-                SlowConsumerEvent.emitFor(connection, service.nowMs());
+                SlowConsumerEvent.emitFor(connection, clock.time());
             }
         }
     }

@@ -1,15 +1,22 @@
 package io.epona.broker.inbound;
 
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.delivery.DeliveryStatistics;
+import io.epona.broker.destination.SendDestinationRegistry;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
-import io.epona.broker.session.BrokerSessionDependencies;
+import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Accepts client sockets, limits those still in the handshake, and gives each handler the shared collaborators. Event
@@ -19,7 +26,15 @@ public final class ConnectionAcceptor {
     /** How many handshakes may be pending even if the heap budget is exhausted. */
     private static final int GUARANTEED_HANDSHAKES = 1024;
 
-    private final BrokerSessionDependencies service;
+    private final BrokerCoreSettings settings;
+    private final AccessControl access;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final BrokerFrameEncoder frames;
+    private final JournalEffectWriter effects;
+    private final SendDestinationRegistry targets;
+    private final DeliveryStatistics statistics;
+    private final HeapBudget heap;
     private final ConnectionRegistry connections;
     private final ClientRequestDecoder requests;
     private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
@@ -27,16 +42,29 @@ public final class ConnectionAcceptor {
     private final long runId = new SecureRandom().nextLong();
 
     public ConnectionAcceptor(
-            BrokerSessionDependencies service, ConnectionRegistry connections, ClientRequestDecoder requests) {
-        this.service = service;
+            BrokerCoreSettings settings,
+            AccessControl access,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            BrokerFrameEncoder frames,
+            JournalEffectWriter effects,
+            SendDestinationRegistry targets,
+            DeliveryStatistics statistics,
+            HeapBudget heap,
+            ConnectionRegistry connections,
+            ClientRequestDecoder requests) {
+        this.settings = settings;
+        this.access = access;
+        this.loop = loop;
+        this.clock = clock;
+        this.frames = frames;
+        this.effects = effects;
+        this.targets = targets;
+        this.statistics = statistics;
+        this.heap = heap;
         this.connections = connections;
         this.requests = requests;
-        this.nextSends =
-                new DestinationCpuPrefetcher(service.state().destinations().targets());
-    }
-
-    BrokerSessionDependencies service() {
-        return service;
+        this.nextSends = new DestinationCpuPrefetcher(targets);
     }
 
     ConnectionRegistry connections() {
@@ -71,7 +99,8 @@ public final class ConnectionAcceptor {
                             ErrorCode.TOO_MANY_CONNECTIONS,
                             "too many connections without a Hello: limit=" + halfOpen.size());
         }
-        ClientSocketHandler handler = new ClientSocketHandler(this, peer);
+        ClientSocketHandler handler = new ClientSocketHandler(
+                this, peer, settings, access, loop, clock, frames, effects, targets, statistics);
         halfOpen.add(handler);
         return handler;
     }
@@ -81,7 +110,6 @@ public final class ConnectionAcceptor {
      * may use the free part of the heap budget, as their connections will.
      */
     private boolean hasRoom() {
-        HeapBudget heap = service.throttle().heap();
         return halfOpen.size() < GUARANTEED_HANDSHAKES
                 || (halfOpen.size() + 1L) * ObjectSizeEstimates.CONNECTION <= heap.limit() - heap.used();
     }

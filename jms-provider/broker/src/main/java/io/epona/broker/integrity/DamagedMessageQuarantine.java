@@ -68,9 +68,9 @@ public final class DamagedMessageQuarantine {
         this.throttle = throttle;
         this.loop = loop;
         this.clock = clock;
-        this.reports = state.stores().damage();
+        this.reports = state.damage();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
-        this.relocator = new MessageRelocator(state.publisher(), state.stores());
+        this.relocator = new MessageRelocator(state.publisher(), state.effects(), state.references(), state.origins());
         log.onDamage(reports::report);
     }
 

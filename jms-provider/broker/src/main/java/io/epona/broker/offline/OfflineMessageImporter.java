@@ -148,7 +148,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
             effects.format().activate(EffectsSchemaVersions.COMPRESSION, effects);
         }
         if (message.branch() != null) {
-            state.publisher().numbers().advanceTo(nowMs);
+            state.numbers().advanceTo(nowMs);
             branches.addSent(message);
         } else if (message.targets().isEmpty() && !message.history().isConsumed()) {
             return false;
@@ -228,7 +228,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
 
     /** Writes what follows the messages: schedules, XA branches, and the progress of subscriptions and clients. */
     public void finish() {
-        state.publisher().numbers().advanceTo(nowMs);
+        state.numbers().advanceTo(nowMs);
         definitions.writeSchedules(exported, nowMs);
         branches.finish(exported);
         definitions.writeProgress(exported);

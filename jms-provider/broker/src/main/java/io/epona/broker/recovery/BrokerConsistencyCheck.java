@@ -27,8 +27,7 @@ public final class BrokerConsistencyCheck {
      * @param clients adds the references that connections hold
      */
     public List<String> run(Consumer<ReferenceCountCheck> clients) {
-        ReferenceCountCheck audit =
-                new ReferenceCountCheck(journal, state.stores().memory());
+        ReferenceCountCheck audit = new ReferenceCountCheck(journal, state.memory());
         try {
             addDestinations(audit);
             state.branches().audit(audit);

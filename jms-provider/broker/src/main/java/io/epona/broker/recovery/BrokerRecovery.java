@@ -2,6 +2,7 @@ package io.epona.broker.recovery;
 
 import io.epona.broker.batch.MessageBatchHeader;
 import io.epona.broker.batch.MessageBatchRecord;
+import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
@@ -64,6 +65,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private final DestinationRegistry destinations;
     private final DuplicateSendDetector producers;
     private final SentMessageRouter publisher;
+    private final MessageNumberSequence numbers;
     private final XaBranchRecovery branches;
     private final LargeTransactionRecovery pending;
     private final CronScheduleRegistry schedules;
@@ -108,11 +110,12 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         destinations = state.destinations();
         producers = state.producers();
         publisher = state.publisher();
+        numbers = state.numbers();
         schedules = state.schedules();
         history = state.history();
         format = state.effects().format();
         pending = new LargeTransactionRecovery(state.large(), publisher);
-        branches = new XaBranchRecovery(state.branches(), state.stores().memory(), publisher, pending);
+        branches = new XaBranchRecovery(state.branches(), state.memory(), publisher, pending);
     }
 
     @Override
@@ -426,6 +429,6 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         branches.finish(destinations::queueByNumber, nowMs);
         pending.finish(checkpointPosition);
         publisher.resumeAfter(history.lastRecovered());
-        publisher.numbers().advanceTo(nowMs);
+        numbers.advanceTo(nowMs);
     }
 }

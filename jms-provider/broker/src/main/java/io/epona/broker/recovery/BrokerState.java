@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.collections.DeadlineHeap;
-import io.epona.broker.delivery.MessageStorage;
+import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.delivery.RelocationOrigins;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationPolicyResolver;
@@ -9,6 +9,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.history.HistoryGaps;
 import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.SparseChunkCompactor;
@@ -30,7 +31,13 @@ import org.agrona.concurrent.EpochClock;
 
 /** The broker's state apart from clients. It is stored in the journal and rebuilt by recovery. */
 public record BrokerState(
-        MessageStorage stores,
+        JournalEffectWriter effects,
+        JournalReferenceCounts references,
+        InMemoryMessageStore memory,
+        PendingCorruptionReports damage,
+        RelocationOrigins origins,
+        MessageNumberSequence numbers,
+        MessageAges ages,
         DuplicateSendDetector producers,
         DestinationRegistry destinations,
         SentMessageRouter publisher,
@@ -66,14 +73,20 @@ public record BrokerState(
         DuplicateSendDetector producers =
                 new DuplicateSendDetector(settings.transactions().producerRetentionMs(), settings.rejectionLimit());
         HistoryGaps gaps = new HistoryGaps(producers, effects);
+        MessageNumberSequence numbers = new MessageNumberSequence(clock, effects, settings.isDurable());
         SentMessageRouter publisher =
-                new SentMessageRouter(destinations, effects, memory, references, gaps, settings.isDurable(), clock);
+                new SentMessageRouter(destinations, effects, memory, references, gaps, numbers, settings.isDurable());
         MessageHistoryMetadata history =
                 new MessageHistoryMetadata(effects, gaps, publisher::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
-                new MessageStorage(
-                        effects, references, memory, new PendingCorruptionReports(), new RelocationOrigins()),
+                effects,
+                references,
+                memory,
+                new PendingCorruptionReports(),
+                new RelocationOrigins(),
+                numbers,
+                targets.ages(),
                 producers,
                 destinations,
                 publisher,
@@ -87,26 +100,22 @@ public record BrokerState(
      * Called after recovery: retains the records that the state refers to, and directs further changes to the journal.
      */
     public void open(Journal journal) {
-        stores.effects().open(journal);
+        effects.open(journal);
         history.open(journal);
         retainAll(journal);
     }
 
     /** Counts the references of the recovered messages to the log. */
     void retainAll(SegmentReferences log) {
-        stores.references().open(log);
-        destinations.durableQueues().forEach(stores.references()::retainAll);
+        references.open(log);
+        destinations.durableQueues().forEach(references::retainAll);
         large.retainAll();
-    }
-
-    public JournalEffectWriter effects() {
-        return stores.effects();
     }
 
     /** The parts that compaction must rewrite before it drops a segment, in dependency order. */
     public List<JournaledState> journaledParts() {
         return List.of(
-                effects().format(),
+                effects.format(),
                 destinations.records(),
                 producers,
                 large,

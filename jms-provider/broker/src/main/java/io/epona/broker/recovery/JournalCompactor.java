@@ -109,7 +109,7 @@ public final class JournalCompactor {
         this.state = state;
         this.recorded = recorded;
         effects = state.effects();
-        relocator = new MessageRelocator(state.publisher(), state.stores());
+        relocator = new MessageRelocator(state.publisher(), state.effects(), state.references(), state.origins());
         seenAppended = journal.appendPosition();
         seenLive = journal.liveLength();
     }
@@ -234,7 +234,7 @@ public final class JournalCompactor {
                 return false;
             } else if (found.isDamage()) {
                 damaged.addLong(cursor.start());
-                state.stores().damage().report(cursor.start());
+                state.damage().report(cursor.start());
             } else if (found == StepResult.MESSAGE && !relocate(cursor.message())) {
                 cursor = new VerifyingJournalCursor(journal.cursor(cursor.start(), segmentEnd));
                 return false;
@@ -253,7 +253,7 @@ public final class JournalCompactor {
         isAwaitingQuarantine = true;
         if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
             reportedNs = nanoTime.getAsLong();
-            damaged.forEachOrderedLong(state.stores().damage()::report);
+            damaged.forEachOrderedLong(state.damage()::report);
         }
     }
 

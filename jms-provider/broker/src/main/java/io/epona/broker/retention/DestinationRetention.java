@@ -1,16 +1,17 @@
 package io.epona.broker.retention;
 
-import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.delivery.MessageNumberSequence;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.history.HistoryArchive;
 import io.epona.broker.history.HistoryRun;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.message.MessageAges;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.HistoryArchiver;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.store.HistoryArchiveRecordEncoder;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
 import org.agrona.concurrent.EpochClock;
 
@@ -41,7 +42,7 @@ public final class DestinationRetention implements HistoryArchiver {
     /** How long after an expiry an idle broker wakes up for it. */
     private static final long EXPIRY_DELAY_MS = 1_000;
 
-    private final BrokerState state;
+    private final JournalEffectWriter effects;
     private final BrokerEventLoop loop;
     private final IndexedJournal log;
     private final Journal journal;
@@ -72,21 +73,24 @@ public final class DestinationRetention implements HistoryArchiver {
 
     /** Created after recovery. */
     public DestinationRetention(
-            BrokerState state,
+            DestinationRegistry registry,
+            MessageNumberSequence numbers,
+            MessageAges ages,
+            MessageHistoryMetadata history,
+            JournalEffectWriter effects,
             IndexedJournal log,
-            DestinationPolicyResolver policies,
             BrokerEventLoop loop,
             EpochClock clock) {
-        this.state = state;
+        this.effects = effects;
         this.log = log;
         this.journal = log.journal();
-        this.history = state.history();
+        this.history = history;
         this.archive = history.archive();
         this.clock = clock;
-        this.ages = state.destinations().targets().ages();
+        this.ages = ages;
         this.loop = loop;
-        destinations = new RetentionPolicyTracker(state, policies);
-        counter = new RetainedSizeCounter(state, log, destinations, loop);
+        destinations = new RetentionPolicyTracker(registry, numbers, history);
+        counter = new RetainedSizeCounter(history, numbers, log, destinations, loop);
         seenAppended = journal.appendPosition();
     }
 
@@ -119,14 +123,14 @@ public final class DestinationRetention implements HistoryArchiver {
         if (archive.isEmpty() || journal.appendPosition() - recordedPosition < interval || journal.isFull()) {
             return false;
         }
-        boolean isDone = archive.rewriteBefore(journal.appendPosition() - interval / 2, state.effects(), RECORD_LIMIT);
+        boolean isDone = archive.rewriteBefore(journal.appendPosition() - interval / 2, effects, RECORD_LIMIT);
         recordedPosition = isDone ? journal.appendPosition() : recordedPosition;
         return !isDone;
     }
 
     @Override
     public boolean isEnabled() {
-        return state.effects().format().allows(HistoryArchiveRecordEncoder.VERSION);
+        return effects.format().allows(HistoryArchiveRecordEncoder.VERSION);
     }
 
     @Override
@@ -223,7 +227,7 @@ public final class DestinationRetention implements HistoryArchiver {
         }
         totals = computeTotals(clock.time());
         new HistoryTruncator(journal, archive, ages).truncate(last, totals.timeMs(), totals.length(), isDiskFilling);
-        pass = new SegmentArchivePass(state, log, destinations, last);
+        pass = new SegmentArchivePass(history, effects, log, destinations, last);
         return true;
     }
 }

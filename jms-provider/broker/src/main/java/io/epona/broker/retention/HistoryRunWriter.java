@@ -4,11 +4,10 @@ import io.epona.broker.history.HistoryArchive;
 import io.epona.broker.history.HistoryRun;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
-import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.store.HistoryRunEncoder;
 import io.epona.broker.store.HistoryRunRecord;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.Journal;
@@ -39,11 +38,11 @@ final class HistoryRunWriter {
     /** On a full disk, the log may grow up to this position. */
     private long fullDiskLimit;
 
-    HistoryRunWriter(BrokerState state, IndexedJournal log) {
-        this.journal = log.journal();
-        this.history = state.history();
+    HistoryRunWriter(MessageHistoryMetadata history, JournalEffectWriter effects, Journal journal) {
+        this.journal = journal;
+        this.history = history;
         this.archive = history.archive();
-        this.encoder = new HistoryRunEncoder(state.effects());
+        this.encoder = new HistoryRunEncoder(effects);
     }
 
     /** The size up to which a run takes further messages. */

@@ -1,10 +1,11 @@
 package io.epona.broker.retention;
 
 import io.epona.broker.catchup.JournalMessageScanner;
+import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.history.HistoryArchive;
+import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.index.IndexedJournal;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -28,7 +29,8 @@ final class RetainedSizeCounter {
 
     private static final long RETRY_MS = 10_000;
 
-    private final BrokerState state;
+    private final MessageHistoryMetadata history;
+    private final MessageNumberSequence numbers;
     private final IndexedJournal log;
     private final Journal journal;
     private final HistoryArchive archive;
@@ -44,11 +46,16 @@ final class RetainedSizeCounter {
     private boolean isPaused;
 
     RetainedSizeCounter(
-            BrokerState state, IndexedJournal log, RetentionPolicyTracker destinations, BrokerEventLoop loop) {
-        this.state = state;
+            MessageHistoryMetadata history,
+            MessageNumberSequence numbers,
+            IndexedJournal log,
+            RetentionPolicyTracker destinations,
+            BrokerEventLoop loop) {
+        this.history = history;
+        this.numbers = numbers;
         this.log = log;
         this.journal = log.journal();
-        this.archive = state.history().archive();
+        this.archive = history.archive();
         this.destinations = destinations;
         this.loop = loop;
     }
@@ -86,7 +93,7 @@ final class RetainedSizeCounter {
                 || behind > 0 && position() < journal.oldestEndPosition();
         if (isDue) {
             count(length);
-        } else if (behind > 0 && !isScheduled && state.publisher().lastNumber() > countedUpTo) {
+        } else if (behind > 0 && !isScheduled && numbers.last() > countedUpTo) {
             // Not for any record: a leader that wakes up writes one to confirm its leadership.
             isScheduled = true;
             loop.schedule(DELAY_MS, () -> {
@@ -99,7 +106,7 @@ final class RetainedSizeCounter {
     }
 
     private void open(long after) {
-        scanner = JournalMessageScanner.ofAllAppended(log, state.history(), after);
+        scanner = JournalMessageScanner.ofAllAppended(log, history, after);
         scanner.close();
         countedUpTo = after;
         isDue = true;
@@ -116,8 +123,7 @@ final class RetainedSizeCounter {
                 }
             }
             isDue = !(reachesEnd && scanner.isAtEnd());
-            countedUpTo = Math.max(
-                    countedUpTo, isDue ? scanner.number() : state.publisher().lastNumber());
+            countedUpTo = Math.max(countedUpTo, isDue ? scanner.number() : numbers.last());
         } catch (JournalFailedException e) {
             // The scan has reported and skipped any damage.
             if (!e.isDamage()) {

@@ -1,5 +1,6 @@
 package io.epona.broker.retention;
 
+import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -10,7 +11,6 @@ import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.store.JournalMessageRecord;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /** Keeps the archive's destinations in step with the registry and with their retention policies. Event loop only. */
 final class RetentionPolicyTracker {
-    private final BrokerState state;
+    private final MessageNumberSequence numbers;
     private final DestinationRegistry destinations;
     private final DestinationPolicyResolver policies;
     private final MessageHistoryMetadata history;
@@ -36,22 +36,21 @@ final class RetentionPolicyTracker {
     private int seenDestination;
     private long seenMessage;
 
-    RetentionPolicyTracker(BrokerState state, DestinationPolicyResolver policies) {
-        this.state = state;
-        this.destinations = state.destinations();
-        this.policies = policies;
-        this.history = state.history();
+    RetentionPolicyTracker(
+            DestinationRegistry destinations, MessageNumberSequence numbers, MessageHistoryMetadata history) {
+        this.numbers = numbers;
+        this.destinations = destinations;
+        this.policies = destinations.policies();
+        this.history = history;
         this.archive = history.archive();
         destinations.queues().forEach(queue -> recoverGap(true, queue.name()));
         destinations.topics().forEach(topic -> recoverGap(false, topic.name()));
         seenDestination = destinations.lastNumber();
-        seenMessage = state.publisher().lastNumber();
+        seenMessage = numbers.last();
     }
 
     private void recoverGap(boolean isQueue, String name) {
-        state.publisher()
-                .resumeAfter(
-                        history.gaps().recover(isQueue, name, state.publisher().lastNumber()));
+        numbers.resumeAfter(history.gaps().recover(isQueue, name, numbers.last()));
     }
 
     /**
@@ -66,7 +65,7 @@ final class RetentionPolicyTracker {
         long createdAfter = seenMessage;
         seenRetentions = policies.retentions();
         seenDestination = destinations.lastNumber();
-        seenMessage = state.publisher().lastNumber();
+        seenMessage = numbers.last();
         if (seenRetentions.isEmpty() && archive.isEmpty() || !isNewPolicy && firstNew > seenDestination) {
             return false;
         }

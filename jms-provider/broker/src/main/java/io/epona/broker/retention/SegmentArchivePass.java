@@ -6,8 +6,8 @@ import io.epona.broker.history.HistoryRun;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
 import io.epona.broker.index.IndexedJournal;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.store.HistoryRunEncoder;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
@@ -48,12 +48,16 @@ final class SegmentArchivePass {
     }
 
     /** @param last the messages up to this number cannot be read from the log once the oldest segment is dropped */
-    SegmentArchivePass(BrokerState state, IndexedJournal log, RetentionPolicyTracker destinations, long last) {
-        MessageHistoryMetadata history = state.history();
+    SegmentArchivePass(
+            MessageHistoryMetadata history,
+            JournalEffectWriter effects,
+            IndexedJournal log,
+            RetentionPolicyTracker destinations,
+            long last) {
         this.journal = log.journal();
         this.archive = history.archive();
         this.destinations = destinations;
-        this.writer = new HistoryRunWriter(state, log);
+        this.writer = new HistoryRunWriter(history, effects, journal);
         this.segmentEnd = journal.oldestEndPosition();
         this.last = last;
         long first = Long.MAX_VALUE;

@@ -45,7 +45,11 @@ public final class CronScheduler {
     private final FlowControl flow;
     private final ProducerThrottle throttle;
     private final EpochClock clock;
-    private final CronSchedulerContext state;
+    private final CronScheduleRegistry schedules;
+    private final DuplicateSendDetector producers;
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
+    private final JournalEffectWriter effects;
     private final BrokerGeneratedMessageEncoder message = new BrokerGeneratedMessageEncoder();
     /** When each schedule is due next, by its number. */
     private final Map<Long, Long> nextMs = new HashMap<>();
@@ -55,37 +59,41 @@ public final class CronScheduler {
 
     private BrokerEventLoop.Timer timer;
 
-    /** The broker state that sending scheduled messages needs. */
-    public record CronSchedulerContext(
+    public CronScheduler(
+            BrokerEventLoop loop,
+            FlowControl flow,
+            EpochClock clock,
             CronScheduleRegistry schedules,
             DuplicateSendDetector producers,
             DestinationRegistry destinations,
-            SentMessageRouter publisher,
-            JournalEffectWriter effects) {}
-
-    public CronScheduler(BrokerEventLoop loop, FlowControl flow, EpochClock clock, CronSchedulerContext state) {
+            SentMessageRouter router,
+            JournalEffectWriter effects) {
         this.loop = loop;
         this.flow = flow;
-        this.throttle = flow.throttle();
         this.clock = clock;
-        this.state = state;
+        this.schedules = schedules;
+        this.producers = producers;
+        this.destinations = destinations;
+        this.router = router;
+        this.effects = effects;
+        this.throttle = flow.throttle();
     }
 
     /** Called when the broker starts serving. */
     public void begin() {
-        state.schedules().all().forEach(schedule -> state.producers().adopt(schedule.number()));
+        schedules.all().forEach(schedule -> producers.adopt(schedule.number()));
         arm();
     }
 
     public CronScheduleRegistry schedules() {
-        return state.schedules();
+        return schedules;
     }
 
     /** Adds a schedule, whose first due time is after now. */
     public void add(CronSchedule schedule) {
         long nowMs = clock.time();
-        state.schedules().add(schedule, state.effects(), nowMs);
-        state.producers().advance(schedule.number(), nowMs, state.effects().lastPosition());
+        schedules.add(schedule, effects, nowMs);
+        producers.advance(schedule.number(), nowMs, effects.lastPosition());
         arm();
     }
 
@@ -95,17 +103,16 @@ public final class CronScheduler {
         if (late != null && late.awaited != null) {
             flow.forget(late.awaited, late);
         }
-        state.schedules().remove(schedule, state.effects());
-        if (state.producers().forget(schedule.number())) {
-            state.effects().producerForgotten(schedule.number());
+        schedules.remove(schedule, effects);
+        if (producers.forget(schedule.number())) {
+            effects.producerForgotten(schedule.number());
         }
     }
 
     /** When a schedule is due next, 0 for never. */
     public long nextMs(CronSchedule schedule) {
         long next = nextMs.computeIfAbsent(schedule.number(), number -> {
-            Instant due =
-                    schedule.cron().next(Instant.ofEpochMilli(state.producers().lastSequence(number)));
+            Instant due = schedule.cron().next(Instant.ofEpochMilli(producers.lastSequence(number)));
             return due == null ? NEVER : due.toEpochMilli();
         });
         return next == NEVER ? 0 : next;
@@ -139,7 +146,7 @@ public final class CronScheduler {
     private void arm() {
         long next = NEVER;
         long nowMs = clock.time();
-        for (CronSchedule schedule : state.schedules().all()) {
+        for (CronSchedule schedule : schedules.all()) {
             long due = isBlocked(schedule) ? nowMs + CLOCK_CHECK_MS : nextMs(schedule);
             next = Math.min(next, due == 0 ? NEVER : due);
         }
@@ -159,7 +166,7 @@ public final class CronScheduler {
         timer = null;
         long nowMs = clock.time();
         int left = TASK_LIMIT;
-        for (CronSchedule schedule : state.schedules().all()) {
+        for (CronSchedule schedule : schedules.all()) {
             OverdueSchedule late = overdue.get(schedule.number());
             if (late == null || late.awaited == null) {
                 left -= sendDue(schedule, nowMs, left);
@@ -186,8 +193,8 @@ public final class CronScheduler {
             if (throttle.isDiskFull()) {
                 throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            SendDestination target = state.destinations()
-                    .target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
+            SendDestination target =
+                    destinations.target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
             DestinationSendGate intake = target.sendGate();
             if (intake != null && !intake.isOpen()) {
                 postpone(schedule, intake, intake.describe());
@@ -237,12 +244,12 @@ public final class CronScheduler {
         StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);
         throttle.checkRoomFor(encoded, target.queues().size());
         boolean isRecorded =
-                state.publisher().publish(target, encoded, null, new ProducerSequence(schedule.number(), dueMs), true);
+                router.publish(target, encoded, null, new ProducerSequence(schedule.number(), dueMs), true);
         if (!isRecorded) {
             // The topic has no subscription, or there is no journal.
-            state.effects().producerAdvanced(schedule.number(), dueMs);
+            effects.producerAdvanced(schedule.number(), dueMs);
         }
-        state.producers().advance(schedule.number(), dueMs, state.effects().lastPosition());
+        producers.advance(schedule.number(), dueMs, effects.lastPosition());
         nextMs.remove(schedule.number());
         OverdueSchedule late = overdue.get(schedule.number());
         if (late != null) {

@@ -1,7 +1,6 @@
 package io.epona.broker.session;
 
 import io.epona.broker.delivery.RedeliveryHandler;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.BrokerCoreSettings;
@@ -27,13 +26,11 @@ import java.util.function.Consumer;
  * connection is detached, and keeps its sessions, its consumers and their unacknowledged messages. Event loop only.
  */
 public final class BrokerConnection {
-    private final BrokerSessionDependencies service;
-    private final DestinationRegistry destinations;
-    private final BrokerFrameEncoder frames;
+    private final SessionFactory sessionFactory;
     private final AllConnectionsTotals totals;
     private final ConnectionAuthorizer permissions;
     private final SendingConnectionIdentity sender;
-    private final CurrentConnectionSocket socket = new CurrentConnectionSocket();
+    private final CurrentConnectionSocket socket;
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
     private final ConsumedQueueRecorder attachments;
     private final BrokerConsumerRegistry consumers;
@@ -43,27 +40,32 @@ public final class BrokerConnection {
     private final long sinceMs;
     private int protocolVersion;
     private boolean isResuming;
-    private ClientAddressLabel endpoint = ClientAddressLabel.NONE;
+
+    /** Creates a session of a connection. */
+    @FunctionalInterface
+    interface SessionFactory {
+        BrokerSession create(BrokerConnection connection, int number, long producerId);
+    }
 
     /** @param number higher than that of every earlier connection */
     BrokerConnection(
-            BrokerSessionDependencies service,
-            AllConnectionsTotals totals,
             int number,
-            User user,
-            ConnectionId id,
-            String clientId) {
-        this.service = service;
-        this.destinations = service.state().destinations();
-        this.frames = service.frames();
+            long sinceMs,
+            SendingConnectionIdentity sender,
+            CurrentConnectionSocket socket,
+            ConnectionAuthorizer permissions,
+            ConsumedQueueRecorder attachments,
+            AllConnectionsTotals totals,
+            SessionFactory sessionFactory) {
         this.number = number;
-        this.sinceMs = service.nowMs();
+        this.sinceMs = sinceMs;
+        this.sender = sender;
+        this.socket = socket;
+        this.permissions = permissions;
+        this.attachments = attachments;
         this.totals = totals;
-        this.permissions =
-                new ConnectionAuthorizer(service.access(), service.throttle().heap(), user, this::address);
-        this.sender = new SendingConnectionIdentity(id, clientId);
-        this.attachments = new ConsumedQueueRecorder(id, service.state().effects());
-        this.consumers = new BrokerConsumerRegistry(service, this, totals, attachments);
+        this.sessionFactory = sessionFactory;
+        this.consumers = new BrokerConsumerRegistry(this, totals, attachments);
     }
 
     /** Sets the version that was negotiated on the current socket. */
@@ -121,12 +123,12 @@ public final class BrokerConnection {
 
     /** Returns the client's current or last remote address. */
     String address() {
-        return endpoint.address();
+        return socket.address();
     }
 
     /** Returns the name that the client gave the connection, for administrators. */
     String displayName() {
-        return endpoint.name();
+        return socket.displayName();
     }
 
     Collection<BrokerSession> sessions() {
@@ -212,8 +214,7 @@ public final class BrokerConnection {
 
     void attach(ClientSocket newPeer, String newName, boolean isResume) {
         isResuming = isResume;
-        socket.attach(newPeer);
-        endpoint = ClientAddressLabel.of(newPeer, newName);
+        socket.attach(newPeer, newName);
     }
 
     void detach() {
@@ -249,7 +250,7 @@ public final class BrokerConnection {
                         "too many sessions: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
             }
             admit(ObjectSizeEstimates.SESSION);
-            session = new BrokerSession(service, this, number, producerId);
+            session = sessionFactory.create(this, number, producerId);
             sessions.put(number, session);
             totals.addSessions(1);
         } else if (session.producerId() != producerId || session.generation() == generation()) {
@@ -263,7 +264,7 @@ public final class BrokerConnection {
         BrokerSession session = session(number);
         releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
         session.forgetProducer();
-        session.afterDurable(peer -> frames.done(peer, request));
+        session.confirmClose(request);
     }
 
     private void releaseSession(BrokerSession session, RedeliveryHandler.RequeueReason reason) {
@@ -288,7 +289,7 @@ public final class BrokerConnection {
                 releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
             }
         }
-        attachments.releaseReservations(destinations.durableQueues());
+        attachments.releaseReservations();
     }
 
     /**

@@ -73,18 +73,21 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             BrokerConnection connection,
             int number,
             ConsumerSource source,
-            BrokerSessionDependencies service) {
+            long sinceMs,
+            DeliveryScheduler deliveries,
+            BrokerFrameEncoder frames,
+            ConsumerBackpressure backpressure) {
         this.session = session;
         this.connection = connection;
         this.number = number;
-        this.deliveries = service.deliveries();
-        this.frames = service.frames();
-        this.backpressure = service.flow().backpressure();
+        this.deliveries = deliveries;
+        this.frames = frames;
+        this.backpressure = backpressure;
         this.subscription = source.subscription();
         this.consumer = new QueueConsumer(source.queue(), this, source.filter());
         this.isLoaded = false;
         this.selector = SelectorTextParser.text(source.selector());
-        this.sinceMs = service.nowMs();
+        this.sinceMs = sinceMs;
         source.queue().attach(consumer);
         if (subscription != null) {
             subscription.join(consumer);

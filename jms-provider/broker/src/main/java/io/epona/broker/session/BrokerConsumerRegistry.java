@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
 public final class BrokerConsumerRegistry {
-    private final BrokerSessionDependencies service;
+
     private final BrokerConnection connection;
     private final AllConnectionsTotals totals;
     private final ConsumedQueueRecorder attachments;
@@ -22,11 +22,7 @@ public final class BrokerConsumerRegistry {
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
     BrokerConsumerRegistry(
-            BrokerSessionDependencies service,
-            BrokerConnection connection,
-            AllConnectionsTotals totals,
-            ConsumedQueueRecorder attachments) {
-        this.service = service;
+            BrokerConnection connection, AllConnectionsTotals totals, ConsumedQueueRecorder attachments) {
         this.connection = connection;
         this.totals = totals;
         this.attachments = attachments;
@@ -57,18 +53,20 @@ public final class BrokerConsumerRegistry {
         return consumersByQueue.get(queue.number()) > 0;
     }
 
-    /** Creates a consumer and, for a durable queue, journals that the connection may hold its messages. */
-    BrokerConsumer add(BrokerSession session, int number, BrokerConsumer.ConsumerSource source, boolean isResumed) {
-        BrokerConsumer consumer = new BrokerConsumer(session, connection, number, source, service);
-        consumers.put(number, consumer);
-        totals.addConsumers(1);
-        session.consumers().put(number, consumer);
-        MessageQueue queue = source.queue();
+    /** Adds a new consumer and, for a durable queue, journals that the connection may hold its messages. */
+    void add(BrokerConsumer consumer, boolean isResumed) {
+        register(consumer);
+        MessageQueue queue = consumer.queue();
         if (queue.isDurable()) {
             consumersByQueue.incrementAndGet(queue.number());
             attachments.attach(queue, isResumed);
         }
-        return consumer;
+    }
+
+    private void register(BrokerConsumer consumer) {
+        consumers.put(consumer.number(), consumer);
+        totals.addConsumers(1);
+        consumer.session().consumers().put(consumer.number(), consumer);
     }
 
     /**
@@ -89,9 +87,7 @@ public final class BrokerConsumerRegistry {
             return known;
         }
         BrokerConsumer loaded = new BrokerConsumer(session, connection, number, source);
-        consumers.put(number, loaded);
-        totals.addConsumers(1);
-        session.consumers().put(number, loaded);
+        register(loaded);
         if (loaded.queue().isDurable()) {
             attachments.addHolder(loaded.queue());
         }

@@ -7,6 +7,7 @@ import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.flow.BlockedSendQueue;
 import io.epona.broker.flow.ConsumerBackpressure;
+import io.epona.broker.flow.FlowControl;
 import io.epona.broker.flow.ProducerCredit;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.flow.SendCapacityCheck;
@@ -35,8 +36,6 @@ import java.util.List;
 public final class BrokerSendPipeline {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerSendPipeline.class);
 
-    private final int sessionNumber;
-    private final long producerId;
     private final SendingConnectionIdentity sender;
     private final ConnectionAuthorizer permissions;
     private final TransactionSendBuffer transaction;
@@ -55,25 +54,31 @@ public final class BrokerSendPipeline {
     private SendDestination lastTarget;
 
     BrokerSendPipeline(
-            BrokerSessionDependencies service,
-            SessionProducerState producer,
+            SendingConnectionIdentity sender,
             ConnectionAuthorizer permissions,
-            SendCapacityCheck admission) {
-        this.sessionNumber = producer.sessionNumber();
-        this.producerId = producer.id();
-        this.sender = producer.sender();
+            TransactionSendBuffer transaction,
+            ProducerCredit credit,
+            BlockedSendQueue blocked,
+            SendCapacityCheck admission,
+            SessionConfirmationSender confirmer,
+            SentMessageRouter publisher,
+            JournalEffectWriter effects,
+            InMemoryMessageStore memory,
+            FlowControl flow,
+            DeliveryStatistics traffic) {
+        this.sender = sender;
         this.permissions = permissions;
-        this.transaction = producer.transaction();
-        this.credit = producer.credit();
-        this.blocked = producer.blocked();
+        this.transaction = transaction;
+        this.credit = credit;
+        this.blocked = blocked;
         this.admission = admission;
-        this.confirmer = producer.confirmer();
-        this.publisher = service.state().publisher();
-        this.effects = service.state().effects();
-        this.memory = service.space().stores().memory();
-        this.throttle = service.throttle();
-        this.backpressure = service.flow().backpressure();
-        this.traffic = service.deliveries().statistics();
+        this.confirmer = confirmer;
+        this.publisher = publisher;
+        this.effects = effects;
+        this.memory = memory;
+        this.traffic = traffic;
+        this.throttle = flow.throttle();
+        this.backpressure = flow.backpressure();
     }
 
     /**
@@ -179,8 +184,8 @@ public final class BrokerSendPipeline {
         try (WriteDurabilityScope scope = effects.require(publisher.levelOf(messages.get(0)))) {
             long before = effects.lastPosition();
             long last = sequence + messages.size() - 1;
-            boolean areStored =
-                    publisher.publishAll(target, messages, sender, new ProducerSequence(producerId, sequence), true);
+            boolean areStored = publisher.publishAll(
+                    target, messages, sender, new ProducerSequence(confirmer.producerId(), sequence), true);
             backpressure.onAccepted(credit, publisher.lastQueues(target), length);
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, length, messages.size());
@@ -337,7 +342,7 @@ public final class BrokerSendPipeline {
             // The client counts attempts by this text, so it must not vary with the damage.
             throw new ProtocolViolationException(
                     ErrorCode.DAMAGED_IN_TRANSIT,
-                    "sent message failed its checksum: session=" + sessionNumber + " sequence=" + sequence
+                    "sent message failed its checksum: session=" + confirmer.sessionNumber() + " sequence=" + sequence
                             + " checksum=" + Integer.toHexString(message.checksum()));
         }
         credit.use(message.length());

@@ -3,10 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.flow.BlockedSendQueue;
 import io.epona.broker.flow.ProducerCredit;
-import io.epona.broker.flow.SendCapacityCheck;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.store.DuplicateSendDetector;
-import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchAssociations;
@@ -25,10 +22,7 @@ public final class BrokerSession implements XaParticipantSession {
     private final SendingConnectionIdentity sender;
     private final int number;
     private final long producerId;
-    private final JournalEffectWriter effects;
-    private final DuplicateSendDetector producers;
     private final XaBranchAssociations branches;
-    private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
@@ -41,25 +35,27 @@ public final class BrokerSession implements XaParticipantSession {
 
     private int generation;
 
-    BrokerSession(BrokerSessionDependencies service, BrokerConnection connection, int number, long producerId) {
-        this.sender = connection.sender();
-        this.number = number;
-        this.producerId = producerId;
-        this.effects = service.state().effects();
-        this.producers = service.state().producers();
-        this.branches = service.branches();
-        this.transaction = new TransactionSendBuffer(service.space());
-        this.credit = service.flow()
-                .newCredit(bytes -> connection.write(peer -> service.frames().producerCredit(peer, number, bytes)));
-        this.blocked = service.flow().newBlockedSendQueue();
-        this.confirmer = new SessionConfirmationSender(
-                service, connection.socket(), connection.totals(), number, producerId, credit);
-        this.acknowledger = new SessionAcknowledger(service, consumers, connection.consumers(), confirmer);
-        SessionProducerState producer =
-                new SessionProducerState(number, producerId, sender, transaction, credit, blocked, confirmer);
-        SendCapacityCheck admission = new SendCapacityCheck(service.throttle(), acknowledger::hasUnacknowledged);
-        this.sendPipeline = new BrokerSendPipeline(service, producer, connection.permissions(), admission);
-        this.committer = new LocalTransactionCommitter(service, producer, acknowledger);
+    BrokerSession(
+            SendingConnectionIdentity sender,
+            XaBranchAssociations branches,
+            TransactionSendBuffer transaction,
+            ProducerCredit credit,
+            BlockedSendQueue blocked,
+            SessionConfirmationSender confirmer,
+            SessionAcknowledger acknowledger,
+            BrokerSendPipeline sendPipeline,
+            LocalTransactionCommitter committer) {
+        this.sender = sender;
+        this.branches = branches;
+        this.transaction = transaction;
+        this.credit = credit;
+        this.blocked = blocked;
+        this.confirmer = confirmer;
+        this.acknowledger = acknowledger;
+        this.sendPipeline = sendPipeline;
+        this.committer = committer;
+        this.number = confirmer.sessionNumber();
+        this.producerId = confirmer.producerId();
     }
 
     int number() {
@@ -113,7 +109,7 @@ public final class BrokerSession implements XaParticipantSession {
     }
 
     public Int2ObjectHashMap<BrokerConsumer> consumers() {
-        return consumers;
+        return acknowledger.consumers();
     }
 
     /** Opens the session, or reopens it after a resume. The client then resends everything unconfirmed. */
@@ -121,10 +117,15 @@ public final class BrokerSession implements XaParticipantSession {
         generation = newGeneration;
         transaction.clear();
         branches.onReopened(this);
-        producers.adopt(producerId);
+        confirmer.adoptProducer();
         blocked.begin(sendTimeoutMs);
         sendPipeline.requireConfirmationsNearLimit();
         confirmer.confirmOpen(request, credit.begin());
+    }
+
+    /** Responds to the request that closed the session, once everything appended so far is durable. */
+    void confirmClose(long request) {
+        confirmer.confirmClose(request);
     }
 
     /** Whether the open has been confirmed to the client on its current socket. */
@@ -159,7 +160,7 @@ public final class BrokerSession implements XaParticipantSession {
 
     /** Releases the session's resources. The client can still resume it while its producer is retained. */
     void release() {
-        producers.abandon(producerId);
+        confirmer.abandonProducer();
         transaction.clear();
         branches.onEnded(this);
         credit.release();
@@ -169,8 +170,6 @@ public final class BrokerSession implements XaParticipantSession {
     /** Discards the producer's sequences, because the client will not resume this session. */
     void forgetProducer() {
         branches.forget(this);
-        if (producers.forget(producerId)) {
-            effects.producerForgotten(producerId);
-        }
+        confirmer.forgetProducer();
     }
 }

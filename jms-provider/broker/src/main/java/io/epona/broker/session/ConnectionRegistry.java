@@ -1,6 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.access.AccessControl;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -26,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
 
 /** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
 public final class ConnectionRegistry implements JournaledState {
@@ -35,12 +38,16 @@ public final class ConnectionRegistry implements JournaledState {
     /** The approximate size of a consumer's attachment record. */
     private static final int RECORD_LENGTH = 48;
 
-    private final BrokerSessionDependencies service;
     private final BrokerCoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
+    private final EpochClock clock;
     private final BrokerFrameEncoder frames;
+    private final HeapBudget heap;
+    private final JournalEffectWriter effects;
+    private final DestinationRegistry destinations;
     private final TemporaryDestinationHandler temporaryRequests;
+    private final BrokerSessionFactory sessionFactory;
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
     private final AllConnectionsTotals totals;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
@@ -48,20 +55,34 @@ public final class ConnectionRegistry implements JournaledState {
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
     private int lastNumber;
 
-    public ConnectionRegistry(BrokerSessionDependencies service) {
-        this.service = service;
-        this.settings = service.settings();
-        this.access = service.access();
-        this.loop = service.loop();
-        this.frames = service.frames();
-        totals = new AllConnectionsTotals(this::slowestAt, service.throttle().heap());
-        temporaryRequests = new TemporaryDestinationHandler(service.state().destinations(), service.deliveries());
+    public ConnectionRegistry(
+            BrokerCoreSettings settings,
+            AccessControl access,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            BrokerFrameEncoder frames,
+            HeapBudget heap,
+            JournalEffectWriter effects,
+            DestinationRegistry destinations,
+            TemporaryDestinationHandler temporaryRequests,
+            BrokerSessionFactory sessionFactory) {
+        this.settings = settings;
+        this.access = access;
+        this.loop = loop;
+        this.clock = clock;
+        this.frames = frames;
+        this.heap = heap;
+        this.effects = effects;
+        this.destinations = destinations;
+        this.temporaryRequests = temporaryRequests;
+        this.sessionFactory = sessionFactory;
+        this.totals = new AllConnectionsTotals(this::slowestAt, heap);
     }
 
     private String slowestAt(MessageQueue queue) {
         String slowest = "none";
         long slowestMs = Long.MAX_VALUE;
-        long nowMs = service.nowMs();
+        long nowMs = clock.time();
         for (BrokerConnection connection : queue.consumerCount() == 0 ? List.<BrokerConnection>of() : byId.values()) {
             for (BrokerConsumer consumer : connection.consumers().all()) {
                 long busyMs = Math.max(consumer.sinceMs(), consumer.acknowledgedMs(nowMs));
@@ -109,7 +130,7 @@ public final class ConnectionRegistry implements JournaledState {
             checkRoom();
             totals.admitConnection(user, peer);
             freeClientId(clientId);
-            BrokerConnection connection = new BrokerConnection(service, totals, ++lastNumber, user, id, clientId);
+            BrokerConnection connection = newConnection(user, id, clientId);
             byId.put(id, connection);
             byNumber.put(connection.number(), connection);
             if (!clientId.isEmpty()) {
@@ -121,6 +142,19 @@ public final class ConnectionRegistry implements JournaledState {
         dropPreviousSocket(known);
         known.attach(peer, name, isResuming);
         return new AdmittedConnection(known, true);
+    }
+
+    private BrokerConnection newConnection(User user, ConnectionId id, String clientId) {
+        CurrentConnectionSocket socket = new CurrentConnectionSocket();
+        return new BrokerConnection(
+                ++lastNumber,
+                clock.time(),
+                new SendingConnectionIdentity(id, clientId),
+                socket,
+                new ConnectionAuthorizer(access, heap, user, socket::address),
+                new ConsumedQueueRecorder(id, effects, destinations),
+                totals,
+                sessionFactory);
     }
 
     private void checkRoom() throws RequestRejectedException {

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.JournalEffectWriter;
@@ -17,6 +18,7 @@ public final class ConsumedQueueRecorder {
 
     private final ConnectionId id;
     private final JournalEffectWriter effects;
+    private final DestinationRegistry destinations;
 
     /** By queue: the consumers that may hold messages, open ones and closed ones with unsettled deliveries. */
     private final Int2IntCounterMap holdersByQueue = new Int2IntCounterMap(0);
@@ -30,9 +32,10 @@ public final class ConsumedQueueRecorder {
     /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
 
-    ConsumedQueueRecorder(ConnectionId id, JournalEffectWriter effects) {
+    ConsumedQueueRecorder(ConnectionId id, JournalEffectWriter effects, DestinationRegistry destinations) {
         this.id = id;
         this.effects = effects;
+        this.destinations = destinations;
     }
 
     /**
@@ -59,8 +62,8 @@ public final class ConsumedQueueRecorder {
     }
 
     /** Ends the reservations from before a restart, and detaches from the queues that the client has not reopened. */
-    void releaseReservations(Iterable<MessageQueue> durableQueues) {
-        for (MessageQueue queue : durableQueues) {
+    void releaseReservations() {
+        for (MessageQueue queue : destinations.durableQueues()) {
             if (queue.awaitedHolders().remove(id) && !attachedQueues.containsKey(queue.number())) {
                 effects.consumersDetached(id, queue.number());
             }

@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.catchup.MessageHistoryReader;
 import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
@@ -12,7 +13,6 @@ import io.epona.broker.destination.Topic;
 import io.epona.broker.flow.ConsumerBackpressure;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ObjectSizeEstimates;
@@ -27,33 +27,37 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.EpochClock;
 
 /** Opens and resumes consumers, and deletes durable subscriptions. Event loop only. */
 public final class ConsumerRequestHandler {
     private static final long MAX_DELIVERY_ID = Long.MAX_VALUE / 2;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final XaBranchAssociations branches;
+    private final ConsumerBackpressure backpressure;
     private final ResponseSender responses;
+    private final EpochClock clock;
     private final NonDurableSubscriptionRegistry volatileSubscriptions;
 
-    /** @param backpressure where new non-durable subscriptions register */
     public ConsumerRequestHandler(
-            BrokerState state,
+            DestinationRegistry destinations,
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             XaBranchAssociations branches,
             ConsumerBackpressure backpressure,
-            ResponseSender responses) {
-        this.state = state;
+            ResponseSender responses,
+            EpochClock clock) {
+        this.destinations = destinations;
         this.deliveries = deliveries;
         this.catchUp = catchUp;
         this.branches = branches;
+        this.backpressure = backpressure;
         this.responses = responses;
-        volatileSubscriptions =
-                new NonDurableSubscriptionRegistry(state.destinations(), deliveries, catchUp, backpressure);
+        this.clock = clock;
+        volatileSubscriptions = new NonDurableSubscriptionRegistry(destinations, deliveries, catchUp, backpressure);
     }
 
     /**
@@ -240,10 +244,20 @@ public final class ConsumerRequestHandler {
         BrokerConsumer.ConsumerSource source = source(connection, request);
         QueueName name = source.queue().fullName();
         source.queue()
-                .setExclusive(state.destinations()
+                .setExclusive(destinations
                         .properties(name.destination(), name.isTopic())
                         .isExclusive());
-        return connection.consumers().add(session, request.consumer(), source, request.isResumed());
+        BrokerConsumer consumer = new BrokerConsumer(
+                session,
+                connection,
+                request.consumer(),
+                source,
+                clock.time(),
+                deliveries,
+                responses.frames(),
+                backpressure);
+        connection.consumers().add(consumer, request.isResumed());
+        return consumer;
     }
 
     /**
@@ -264,7 +278,7 @@ public final class ConsumerRequestHandler {
     private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         ConsumerKind kind = request.kind();
-        state.destinations().temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
+        destinations.temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
         if (!request.destination().isEmpty()) {
             PermissionScope scope = kind.isTopic()
                     ? PermissionScope.topic(request.destination())
@@ -280,7 +294,7 @@ public final class ConsumerRequestHandler {
         ConsumerKind kind = request.kind();
         if (!kind.isTopic()) {
             requireNow(request);
-            MessageQueue queue = state.destinations().queue(request.destination(), connection.permissions());
+            MessageQueue queue = destinations.queue(request.destination(), connection.permissions());
             return new BrokerConsumer.ConsumerSource(queue, null, selector, deliveries.filter(selector));
         }
         if (kind.isDurable()) {
@@ -298,10 +312,10 @@ public final class ConsumerRequestHandler {
 
     /** A wildcard needs no permission to be created, but it is stored like a topic. */
     private Topic topic(BrokerConnection connection, String name) throws RequestRejectedException {
-        if (NamePattern.isPattern(name) && state.destinations().findTopic(name) == null) {
+        if (NamePattern.isPattern(name) && destinations.findTopic(name) == null) {
             connection.permissions().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
-        return state.destinations().topic(name, connection.permissions());
+        return destinations.topic(name, connection.permissions());
     }
 
     private static void requireNow(OpenRequest request) throws RequestRejectedException {
@@ -318,7 +332,7 @@ public final class ConsumerRequestHandler {
         boolean isShared = request.kind().isShared();
         boolean isNoLocal = request.kind().isNoLocal() && !isShared;
         SubscriptionKey key = key(connection, request);
-        DurableSubscription known = state.destinations().subscription(key);
+        DurableSubscription known = destinations.subscription(key);
         if (known == null && request.destination().isEmpty()) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
@@ -378,7 +392,7 @@ public final class ConsumerRequestHandler {
     /** Deletes a durable subscription, shared or unshared. */
     public void unsubscribe(BrokerConnection connection, String name) throws RequestRejectedException {
         SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
-        DurableSubscription known = state.destinations().subscription(key);
+        DurableSubscription known = destinations.subscription(key);
         if (known == null) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
@@ -406,7 +420,7 @@ public final class ConsumerRequestHandler {
                             + subscription.key().describe());
         }
         deliveries.discard(subscription.queue());
-        state.destinations().deleteSubscription(subscription);
+        destinations.deleteSubscription(subscription);
     }
 
     /** Only a shared subscription may lack a client id. */

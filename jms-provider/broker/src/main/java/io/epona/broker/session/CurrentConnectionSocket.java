@@ -7,10 +7,25 @@ import java.util.function.Consumer;
 final class CurrentConnectionSocket {
     private ClientSocket peer;
     private int generation;
+    private String address = "";
+    private String displayName = "";
 
-    void attach(ClientSocket newPeer) {
+    void attach(ClientSocket newPeer, String newDisplayName) {
         peer = newPeer;
         generation++;
+        // Strip the suffix that numbers the connections on a shared socket.
+        address = newPeer.remoteAddress().replaceFirst("^/", "").replaceFirst("#\\d+$", "");
+        displayName = newDisplayName;
+    }
+
+    /** Returns the client's current or last remote address. */
+    String address() {
+        return address;
+    }
+
+    /** Returns the name that the client gave the connection, for administrators. */
+    String displayName() {
+        return displayName;
     }
 
     /** Returns how many sockets the connection has had. */

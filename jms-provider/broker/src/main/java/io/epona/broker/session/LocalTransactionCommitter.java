@@ -26,7 +26,6 @@ public final class LocalTransactionCommitter {
         void removeInTransaction(DeliveryIdRange range);
     }
 
-    private final long producerId;
     private final SendingConnectionIdentity sender;
     private final TransactionSendBuffer transaction;
     private final BlockedSendQueue blocked;
@@ -36,15 +35,20 @@ public final class LocalTransactionCommitter {
     private final ProducerThrottle throttle;
 
     LocalTransactionCommitter(
-            BrokerSessionDependencies service, SessionProducerState producer, UnacknowledgedDeliveries deliveries) {
-        this.producerId = producer.id();
-        this.sender = producer.sender();
-        this.transaction = producer.transaction();
-        this.blocked = producer.blocked();
+            SendingConnectionIdentity sender,
+            TransactionSendBuffer transaction,
+            BlockedSendQueue blocked,
+            UnacknowledgedDeliveries deliveries,
+            SessionConfirmationSender confirmer,
+            JournalEffectWriter effects,
+            ProducerThrottle throttle) {
+        this.sender = sender;
+        this.transaction = transaction;
+        this.blocked = blocked;
         this.deliveries = deliveries;
-        this.confirmer = producer.confirmer();
-        this.effects = service.state().effects();
-        this.throttle = service.throttle();
+        this.confirmer = confirmer;
+        this.effects = effects;
+        this.throttle = throttle;
     }
 
     /**
@@ -104,7 +108,7 @@ public final class LocalTransactionCommitter {
         }
         // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it again.
         if (effects.lastPosition() != before || transaction.hasPublishedUnjournaled()) {
-            effects.transactionCommitted(producerId, sequence);
+            effects.transactionCommitted(confirmer.producerId(), sequence);
             transaction.onCommitRecorded();
         }
         confirmer.advance(sequence, before);

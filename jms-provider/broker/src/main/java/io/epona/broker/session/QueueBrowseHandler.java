@@ -1,13 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryFilter;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.queue.QueueScanBudget;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -31,7 +32,8 @@ public final class QueueBrowseHandler {
 
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final MessageNumberSequence numbers;
     private final DeliveryScheduler deliveries;
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
@@ -40,8 +42,13 @@ public final class QueueBrowseHandler {
     private boolean isScheduled;
 
     public QueueBrowseHandler(
-            BrokerState state, DeliveryScheduler deliveries, BrokerEventLoop loop, ResponseSender responses) {
-        this.state = state;
+            DestinationRegistry destinations,
+            MessageNumberSequence numbers,
+            DeliveryScheduler deliveries,
+            BrokerEventLoop loop,
+            ResponseSender responses) {
+        this.destinations = destinations;
+        this.numbers = numbers;
         this.deliveries = deliveries;
         this.loop = loop;
         this.responses = responses;
@@ -56,7 +63,7 @@ public final class QueueBrowseHandler {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
-        long last = request.lastMessage() == 0 ? state.publisher().lastNumber() : request.lastMessage();
+        long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
         QueueIterator walk = new QueueIterator(queue, last, request.priority(), request.afterMessage());
         int generation = connection.generation();
         session.afterDurable(peer -> enqueue(connection, generation, request, last, walk, selector));
@@ -79,7 +86,7 @@ public final class QueueBrowseHandler {
             throws RequestRejectedException {
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         if (request.subscription() == null) {
-            state.destinations().temporaries().checkOwner(connection.sender(), request.queue(), true);
+            destinations.temporaries().checkOwner(connection.sender(), request.queue(), true);
             connection.permissions().require(Permission.BROWSE, PermissionScope.queue(request.queue()));
         }
         return selector;
@@ -89,9 +96,9 @@ public final class QueueBrowseHandler {
     private MessageQueue source(BrokerConnection connection, BrowseRequest request) throws RequestRejectedException {
         ConnectionAuthorizer permissions = connection.permissions();
         return request.subscription() == null
-                ? state.destinations().queue(request.queue(), permissions)
+                ? destinations.queue(request.queue(), permissions)
                 : permissions
-                        .requireSubscription(Permission.RECEIVE, state.destinations(), request.subscription())
+                        .requireSubscription(Permission.RECEIVE, destinations, request.subscription())
                         .queue();
     }
 

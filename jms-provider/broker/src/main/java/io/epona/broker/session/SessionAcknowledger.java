@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.MessageRemover;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.JournalEffectWriter;
@@ -13,23 +13,27 @@ import java.util.Collection;
 
 /** Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop only. */
 public final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
-    private final Int2ObjectHashMap<BrokerConsumer> consumers;
+    private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
     private final BrokerConsumerRegistry connectionConsumers;
     private final SessionConfirmationSender confirmer;
     private final JournalEffectWriter effects;
-    private final DeliveryScheduler deliveries;
+    private final MessageRemover removal;
     private final LongArrayList removed = new LongArrayList();
 
     SessionAcknowledger(
-            BrokerSessionDependencies service,
-            Int2ObjectHashMap<BrokerConsumer> consumers,
             BrokerConsumerRegistry connectionConsumers,
-            SessionConfirmationSender confirmer) {
-        this.consumers = consumers;
+            SessionConfirmationSender confirmer,
+            JournalEffectWriter effects,
+            MessageRemover removal) {
         this.connectionConsumers = connectionConsumers;
         this.confirmer = confirmer;
-        this.effects = service.state().effects();
-        this.deliveries = service.deliveries();
+        this.effects = effects;
+        this.removal = removal;
+    }
+
+    /** Returns the session's consumers, by number. */
+    Int2ObjectHashMap<BrokerConsumer> consumers() {
+        return consumers;
     }
 
     /**
@@ -74,9 +78,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         MessageQueue queue = consumer.queue();
         removed.clear();
         consumer.takeInFlight(
-                range.from(),
-                range.to(),
-                (chunk, index) -> deliveries.removal().removeInGroup(queue, chunk, index, removed));
+                range.from(), range.to(), (chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
         consumer.onAcknowledged(range, endsGroup ? range.to() - range.from() + 1 : 0);
         if (!removed.isEmpty()) {
             effects.messagesRemoved(queue.number(), removed, endsGroup);

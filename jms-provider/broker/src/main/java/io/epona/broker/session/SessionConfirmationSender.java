@@ -41,21 +41,49 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     private boolean isAcknowledgeDue;
 
     SessionConfirmationSender(
-            BrokerSessionDependencies service,
             CurrentConnectionSocket socket,
             AllConnectionsTotals population,
             int number,
             long producerId,
-            ProducerCredit credit) {
+            ProducerCredit credit,
+            JournalEffectWriter effects,
+            DuplicateSendDetector producers,
+            ResponsesAwaitingDurability confirmations,
+            BrokerFrameEncoder frames) {
         this.socket = socket;
         this.population = population;
         this.number = number;
         this.producerId = producerId;
         this.credit = credit;
-        this.effects = service.state().effects();
-        this.producers = service.state().producers();
-        this.confirmations = service.confirmations();
-        this.frames = service.frames();
+        this.effects = effects;
+        this.producers = producers;
+        this.confirmations = confirmations;
+        this.frames = frames;
+    }
+
+    int sessionNumber() {
+        return number;
+    }
+
+    /** Returns the id under which the session's sequences are recorded. */
+    long producerId() {
+        return producerId;
+    }
+
+    /** Keeps the producer's sequences while the session is open. */
+    void adoptProducer() {
+        producers.adopt(producerId);
+    }
+
+    /** Starts the period for which the sequences are retained. */
+    void abandonProducer() {
+        producers.abandon(producerId);
+    }
+
+    void forgetProducer() {
+        if (producers.forget(producerId)) {
+            effects.producerForgotten(producerId);
+        }
     }
 
     /** Reports the outcomes of all sequences so far, once they are durable. */
@@ -65,6 +93,10 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
             frames.sessionOpened(peer, request, number, creditBytes, outcomes);
             openGeneration = socket.generation();
         });
+    }
+
+    void confirmClose(long request) {
+        afterDurable(peer -> frames.done(peer, request));
     }
 
     /** Whether the open has been confirmed to the client on its current socket. */

@@ -1,7 +1,10 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.flow.ProducerThrottle;
+import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.HeapBudget.Use;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -22,8 +25,18 @@ import java.util.Set;
 public final class TransactionSendBuffer {
     private static final int EXACT_FAN_OUT_PARTS = 64;
 
-    private final TransactionDependencies space;
     private final InMemoryMessageStore memory;
+    private final SentMessageRouter router;
+    private final LargeTransactionStore largeStore;
+    private final LargeTransactionCommitter largeCommitter;
+    private final ProducerThrottle throttle;
+
+    /** Whether sends that do not fit in memory are spilled to the journal. */
+    private final boolean canSpill;
+
+    /** How many bytes of one transaction stay in memory. */
+    private final long memoryLimit;
+
     private final NioBuffer content = new NioBuffer();
     private final LongArrayList slots = new LongArrayList();
     private final List<SendDestination> targets = new ArrayList<>();
@@ -42,19 +55,30 @@ public final class TransactionSendBuffer {
     private ErrorCode failure;
     private String failureText = "";
 
-    public TransactionSendBuffer(TransactionDependencies space) {
-        this.space = space;
-        this.memory = space.stores().memory();
+    public TransactionSendBuffer(
+            BrokerCoreSettings settings,
+            InMemoryMessageStore memory,
+            SentMessageRouter router,
+            LargeTransactionStore largeStore,
+            LargeTransactionCommitter largeCommitter,
+            ProducerThrottle throttle) {
+        this.memory = memory;
+        this.router = router;
+        this.largeStore = largeStore;
+        this.largeCommitter = largeCommitter;
+        this.throttle = throttle;
+        this.canSpill = settings.isDurable();
+        this.memoryLimit = settings.limits().transactionMemory(canSpill);
     }
 
     public void add(SendDestination target, StoredMessage message) {
         sendCount++;
         length += message.length();
         fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount(target, message) - 1);
-        if (failure == null && large == null && (length > space.memoryLimit() || memory.isFull())) {
-            if (space.canSpill() && !space.throttle().hasRoomFor(length)) {
-                fail(ErrorCode.RESOURCES_EXHAUSTED, space.throttle().describeFullDisk());
-            } else if (space.canSpill()) {
+        if (failure == null && large == null && (length > memoryLimit || memory.isFull())) {
+            if (canSpill && !throttle.hasRoomFor(length)) {
+                fail(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            } else if (canSpill) {
                 spill();
             } else {
                 checkMemory();
@@ -63,7 +87,7 @@ public final class TransactionSendBuffer {
         if (failure != null) {
             return;
         } else if (large != null) {
-            space.large().store(large, target, message);
+            largeStore.store(large, target, message);
         } else {
             slots.addLong(memory.store(message));
             targets.add(target);
@@ -72,8 +96,7 @@ public final class TransactionSendBuffer {
 
     /** Selectors are evaluated an extra time only when assuming that all match would matter to the heap budget. */
     private int queueCount(SendDestination target, StoredMessage message) {
-        boolean isExact =
-                target.isSelective() && fanOutBytes > space.throttle().heap().limit() / EXACT_FAN_OUT_PARTS;
+        boolean isExact = target.isSelective() && fanOutBytes > throttle.heap().limit() / EXACT_FAN_OUT_PARTS;
         return (isExact ? target.selected(message, null, new ArrayList<>()) : target.queues()).size();
     }
 
@@ -84,7 +107,7 @@ public final class TransactionSendBuffer {
     public void chargeFanOut(boolean isConsuming) {
         if (failure == null && fanOutBytes > 0) {
             try {
-                space.throttle().heap().charge(isConsuming ? Use.DRAINING : Use.STORAGE, fanOutBytes);
+                throttle.heap().charge(isConsuming ? Use.DRAINING : Use.STORAGE, fanOutBytes);
             } catch (RequestRejectedException e) {
                 fail(e.code(), e.getMessage());
             }
@@ -92,10 +115,8 @@ public final class TransactionSendBuffer {
     }
 
     private void checkMemory() {
-        if (length > space.memoryLimit()) {
-            fail(
-                    ErrorCode.TRANSACTION_TOO_LARGE,
-                    "transaction too large: length=" + length + " limit=" + space.memoryLimit());
+        if (length > memoryLimit) {
+            fail(ErrorCode.TRANSACTION_TOO_LARGE, "transaction too large: length=" + length + " limit=" + memoryLimit);
         } else if (memory.isExhausted()) {
             fail(
                     ErrorCode.RESOURCES_EXHAUSTED,
@@ -105,9 +126,9 @@ public final class TransactionSendBuffer {
 
     /** Moves the in-memory sends to the journal. */
     void spill() {
-        large = space.large().begin(space.publisher().takeNumber());
+        large = largeStore.begin(router.takeNumber());
         for (int i = 0; i < slots.size(); i++) {
-            space.large().store(large, targets.get(i), stored(i));
+            largeStore.store(large, targets.get(i), stored(i));
         }
         releaseSlots();
     }
@@ -192,29 +213,29 @@ public final class TransactionSendBuffer {
 
     /** Publishes the sends, within a record group that the caller ends. */
     public void publish(SendingConnectionIdentity sender) {
-        firstNumber = space.publisher().lastNumber() + 1;
+        firstNumber = router.lastNumber() + 1;
         List<StoredMessage> messages = new StoredSends();
         int start = 0;
         for (int end = 1; end <= slots.size(); end++) {
             if (end == slots.size() || targets.get(end) != targets.get(start)) {
-                space.publisher().publishAll(targets.get(start), messages.subList(start, end), sender, null, false);
+                router.publishAll(targets.get(start), messages.subList(start, end), sender, null, false);
                 start = end;
             }
         }
         if (large != null) {
-            new LargeTransactionCommit(space, large, sender).run();
+            largeCommitter.prepare(large, sender).run();
             large = null;
         }
     }
 
     /** Whether {@link #publish} has queued a message that a durable journal has no record of. */
     public boolean hasPublishedUnjournaled() {
-        return space.publisher().hasUnjournaledFrom(firstNumber);
+        return router.hasUnjournaledFrom(firstNumber);
     }
 
     /** Called when the commit record has ended the group of {@link #publish}. */
     public void onCommitRecorded() {
-        space.publisher().withholdUnjournaled(firstNumber, targets);
+        router.withholdUnjournaled(firstNumber, targets);
     }
 
     /** The in-memory sends. An element is valid until the next is read. */
@@ -257,7 +278,7 @@ public final class TransactionSendBuffer {
     private void releaseAll() {
         releaseSlots();
         if (large != null) {
-            space.large().rollBack(large);
+            largeStore.rollBack(large);
             large = null;
         }
     }

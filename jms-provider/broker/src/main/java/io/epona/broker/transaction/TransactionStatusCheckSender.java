@@ -55,7 +55,10 @@ public final class TransactionStatusCheckSender {
     private final ProducerThrottle throttle;
     private final EpochClock clock;
     private final XaBranchStore store;
-    private final CheckSenderContext state;
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
+    private final DuplicateSendDetector producers;
+    private final JournalEffectWriter effects;
     private final BrokerGeneratedMessageEncoder message = new BrokerGeneratedMessageEncoder();
     private final PriorityQueue<PendingCheck> due = new PriorityQueue<>(Comparator.comparingLong(PendingCheck::ms));
     /** Branches whose check request was sent. The sweep removes the decided ones. */
@@ -65,13 +68,6 @@ public final class TransactionStatusCheckSender {
     private long timerMs;
     private boolean isSweepScheduled;
 
-    /** The broker state that sending check requests needs. */
-    public record CheckSenderContext(
-            DestinationRegistry destinations,
-            SentMessageRouter publisher,
-            DuplicateSendDetector producers,
-            JournalEffectWriter effects) {}
-
     private record PendingCheck(long ms, XaBranch branch) {}
 
     public TransactionStatusCheckSender(
@@ -79,19 +75,25 @@ public final class TransactionStatusCheckSender {
             ProducerThrottle throttle,
             EpochClock clock,
             XaBranchStore store,
-            CheckSenderContext state) {
+            DestinationRegistry destinations,
+            SentMessageRouter router,
+            DuplicateSendDetector producers,
+            JournalEffectWriter effects) {
         this.loop = loop;
         this.throttle = throttle;
         this.clock = clock;
         this.store = store;
-        this.state = state;
+        this.destinations = destinations;
+        this.router = router;
+        this.producers = producers;
+        this.effects = effects;
     }
 
     /** Called when the broker starts serving. Picks up the transactions that were left undecided. */
     public void begin() {
         store.onPrepared(this::add);
         for (XaBranch branch : store.all()) {
-            if (state.producers().lastSequence(branch.number()) == REQUESTED) {
+            if (producers.lastSequence(branch.number()) == REQUESTED) {
                 requested.add(branch);
             } else if (branch.is(XaBranch.XaBranchState.PREPARED)) {
                 add(branch);
@@ -107,7 +109,7 @@ public final class TransactionStatusCheckSender {
         isSweepScheduled = false;
         requested.removeIf(branch -> store.find(branch.xid()) != branch);
         for (XaBranch branch : List.copyOf(requested)) {
-            MessageQueue queue = state.destinations().findQueue(queueOf(branch));
+            MessageQueue queue = destinations.findQueue(queueOf(branch));
             if (queue == null || queue.messageCount() == 0) {
                 LOGGER.warn("check request for an undecided transaction was lost, resending: xid={}", branch.xid());
                 requested.remove(branch);
@@ -133,12 +135,10 @@ public final class TransactionStatusCheckSender {
 
     /** The checker's consumer has usually created the queue already, without properties. */
     private void configure(MessageQueue queue) {
-        Map<String, String> own =
-                state.destinations().properties(queue.name(), false).values();
+        Map<String, String> own = destinations.properties(queue.name(), false).values();
         if (!own.keySet().containsAll(BACKOFF.keySet())) {
-            state.destinations()
-                    .setProperties(
-                            queue, DestinationProperties.NONE.with(BACKOFF).with(own));
+            destinations.setProperties(
+                    queue, DestinationProperties.NONE.with(BACKOFF).with(own));
         }
     }
 
@@ -197,19 +197,18 @@ public final class TransactionStatusCheckSender {
     private boolean sendRequest(XaBranch branch, long nowMs) {
         String queue = queueOf(branch);
         try {
-            configure(state.destinations().createQueue(queue));
-            SendDestination target = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
+            configure(destinations.createQueue(queue));
+            SendDestination target = destinations.target(queue, true, DestinationAuthorizer.BROKER);
             if (target.sendGate() != null && !target.sendGate().isOpen()) {
                 return false;
             }
             ProducerSequence origin = new ProducerSequence(branch.number(), REQUESTED);
-            state.publisher().publish(target, message.encode(checkRequest(branch), nowMs), null, origin, true);
-            state.producers()
-                    .advance(branch.number(), REQUESTED, state.effects().lastPosition());
+            router.publish(target, message.encode(checkRequest(branch), nowMs), null, origin, true);
+            producers.advance(branch.number(), REQUESTED, effects.lastPosition());
             // The record of the request may expire: a duplicate request is harmless.
-            state.producers().abandon(branch.number());
+            producers.abandon(branch.number());
         } catch (RequestRejectedException e) {
-            state.publisher().logRejection("check request for " + branch.xid(), e);
+            router.logRejection("check request for " + branch.xid(), e);
         }
         requested.add(branch);
         return true;

@@ -10,6 +10,7 @@ import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
@@ -28,7 +29,8 @@ public final class XaBranchAssociations {
     private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchAssociations.class);
 
     private final BrokerCoreSettings settings;
-    private final TransactionDependencies space;
+    private final JournalEffectWriter effects;
+    private final HeapBudget heap;
     private final XaBranchStore store;
     private final XaReplayWindows windows;
     private final BrokerEventLoop loop;
@@ -36,13 +38,15 @@ public final class XaBranchAssociations {
 
     public XaBranchAssociations(
             BrokerCoreSettings settings,
-            TransactionDependencies space,
+            JournalEffectWriter effects,
+            HeapBudget heap,
             XaBranchStore store,
             XaReplayWindows windows,
             BrokerEventLoop loop,
             RedeliveryHandler returns) {
         this.settings = settings;
-        this.space = space;
+        this.effects = effects;
+        this.heap = heap;
         this.store = store;
         this.windows = windows;
         this.loop = loop;
@@ -108,10 +112,10 @@ public final class XaBranchAssociations {
         }
         if (outcome != null) {
             // The id is being reused. After a restart, the old outcome would pass for that of the new branch.
-            store.forgetOutcome(start.xid(), space.stores().effects());
+            store.forgetOutcome(start.xid(), effects);
         }
         try {
-            space.throttle().heap().charge(HeapBudget.Use.CLIENT, ObjectSizeEstimates.BRANCH);
+            heap.charge(HeapBudget.Use.CLIENT, ObjectSizeEstimates.BRANCH);
         } catch (RequestRejectedException e) {
             // A client may continue without awaiting this response. Its work is discarded, and the branch stays
             // unknown.
@@ -194,8 +198,7 @@ public final class XaBranchAssociations {
         // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The
         // broker restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
         windows.spend(branch);
-        store.recordOutcome(
-                branch.xid(), BranchOutcome.ROLLED_BACK, space.stores().effects());
+        store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, effects);
         undo(branch, code, reason);
     }
 
@@ -271,12 +274,13 @@ public final class XaBranchAssociations {
                     "a consumed message was redelivered to another consumer");
         }
         long length = branch.work().memoryLength() + sends.memoryLength();
+        long memoryLimit = settings.limits().transactionMemory(settings.isDurable());
         if (sends.isInMemory()
-                && space.canSpill()
-                && (length > space.memoryLimit() || branch.work().hasLarge())) {
+                && settings.isDurable()
+                && (length > memoryLimit || branch.work().hasLarge())) {
             sends.spill();
-        } else if (length > space.memoryLimit()) {
-            String lengths = "length=" + length + " limit=" + space.memoryLimit();
+        } else if (length > memoryLimit) {
+            String lengths = "length=" + length + " limit=" + memoryLimit;
             return reject(branch, ErrorCode.TRANSACTION_TOO_LARGE, "transaction too large: " + lengths);
         }
         sends.moveTo(branch.work(), session.sender());

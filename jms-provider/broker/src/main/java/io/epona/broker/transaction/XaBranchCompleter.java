@@ -2,15 +2,17 @@ package io.epona.broker.transaction;
 
 import io.epona.broker.delivery.MessageRemover;
 import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.delivery.XaLockedMessages;
 import io.epona.broker.destination.DestinationAuthorizer;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
@@ -29,22 +31,31 @@ import javax.transaction.xa.XAException;
 public final class XaBranchCompleter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchCompleter.class);
 
-    private final TransactionDependencies space;
+    private final XaBranchAssociations branches;
+    private final JournalEffectWriter effects;
+    private final SentMessageRouter router;
+    private final LargeTransactionCommitter largeCommitter;
+    private final XaBranchDeadLetterSender deadLetters;
+    private final ProducerThrottle throttle;
     private final MessageRemover removal;
     private final RedeliveryHandler returns;
-    private final XaBranchAssociations branches;
     private final XaBranchStore store;
-    private final DestinationRegistry destinations;
 
     public XaBranchCompleter(
             XaBranchAssociations branches,
-            TransactionDependencies space,
-            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            SentMessageRouter router,
+            LargeTransactionCommitter largeCommitter,
+            XaBranchDeadLetterSender deadLetters,
+            ProducerThrottle throttle,
             MessageRemover removal,
             RedeliveryHandler returns) {
-        this.destinations = destinations;
         this.branches = branches;
-        this.space = space;
+        this.effects = effects;
+        this.router = router;
+        this.largeCommitter = largeCommitter;
+        this.deadLetters = deadLetters;
+        this.throttle = throttle;
         this.removal = removal;
         this.returns = returns;
         this.store = branches.store();
@@ -145,20 +156,20 @@ public final class XaBranchCompleter {
         } else if (branch.work().isEmpty()) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.READ_ONLY;
-        } else if (space.throttle().isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
-            branches.rollBack(branch, XAException.XA_RBOTHER, space.throttle().describeFullDisk());
+        } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
+            branches.rollBack(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
             return endRolledBack(branch);
         }
-        branch.prepare(space.publisher().takeNumber(), store.nowMs());
+        branch.prepare(router.takeNumber(), store.nowMs());
         branches.windows().spend(branch);
-        store.recordPrepared(branch, space.stores().effects());
+        store.recordPrepared(branch, effects);
         store.notifyPrepared(branch);
         return XaBranchResult.OK;
     }
 
     /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
     private boolean hasRoom(XaBranch branch) {
-        return space.throttle().hasRoomFor(branch.work().memoryLength());
+        return throttle.hasRoomFor(branch.work().memoryLength());
     }
 
     /** The response if the branch cannot be prepared or committed now, otherwise null. */
@@ -205,7 +216,7 @@ public final class XaBranchCompleter {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.OK;
         } else if (!hasRoom(branch)) {
-            branches.rollBack(branch, XAException.XA_RBOTHER, space.throttle().describeFullDisk());
+            branches.rollBack(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
             return endRolledBack(branch);
         }
         apply(branch, BranchOutcome.COMMITTED);
@@ -219,7 +230,7 @@ public final class XaBranchCompleter {
             return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
             // The branch stays prepared, and the transaction manager retries.
-            return new XaBranchResult(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());
+            return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
         }
         apply(branch, BranchOutcome.COMMITTED);
         return XaBranchResult.OK;
@@ -230,26 +241,24 @@ public final class XaBranchCompleter {
         // Route first: recreating a force-deleted destination writes a record group of its own.
         List<SendDestination> targets = new ArrayList<>();
         branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
-        List<LargeTransactionCommit> larges = branch.work().spilledSends().stream()
-                .map(large -> new LargeTransactionCommit(space, large.transaction(), large.sender()))
+        List<Runnable> larges = branch.work().spilledSends().stream()
+                .map(large -> largeCommitter.prepare(large.transaction(), large.sender()))
                 .toList();
-        long firstNumber = space.publisher().lastNumber() + 1;
+        long firstNumber = router.lastNumber() + 1;
         Iterator<SendDestination> each = targets.iterator();
-        branch.work()
-                .forEachSent(
-                        (message, send) -> space.publisher().publish(each.next(), message, send.sender(), null, false));
-        larges.forEach(LargeTransactionCommit::run);
+        branch.work().forEachSent((message, send) -> router.publish(each.next(), message, send.sender(), null, false));
+        larges.forEach(Runnable::run);
         branch.work().spilledSends().clear();
         branch.work().consumed().forEach(this::remove);
         branch.work().clear();
         complete(branch, outcome);
-        space.publisher().withholdUnjournaled(firstNumber, targets);
+        router.withholdUnjournaled(firstNumber, targets);
     }
 
     private void remove(MessageQueue queue, XaLockedMessages messages) {
         LongArrayList removed = new LongArrayList();
         messages.forEach((chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
-        space.stores().effects().messagesRemoved(queue.number(), removed, false);
+        effects.messagesRemoved(queue.number(), removed, false);
     }
 
     /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
@@ -257,10 +266,10 @@ public final class XaBranchCompleter {
         SendDestination target = send.target();
         try {
             return target == null || target.isDeleted()
-                    ? space.publisher().route(message, null, DestinationAuthorizer.BROKER)
+                    ? router.route(message, null, DestinationAuthorizer.BROKER)
                     : target;
         } catch (RequestRejectedException e) {
-            space.publisher().logRejection("prepared transaction", e);
+            router.logRejection("prepared transaction", e);
             return SendDestination.NOWHERE;
         }
     }
@@ -269,7 +278,7 @@ public final class XaBranchCompleter {
         if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
             branches.windows().spend(branch);
         }
-        store.recordOutcome(branch.xid(), outcome, space.stores().effects());
+        store.recordOutcome(branch.xid(), outcome, effects);
         store.remove(branch);
     }
 
@@ -294,7 +303,7 @@ public final class XaBranchCompleter {
         branch.work().undo(returns);
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             complete(branch, outcome);
-            long position = space.stores().effects().lastPosition();
+            long position = effects.lastPosition();
             queues.forEach(queue -> queue.withhold(0, position));
         } else {
             end(branch, outcome, false);
@@ -307,8 +316,8 @@ public final class XaBranchCompleter {
                 || !branch.work().consumed().isEmpty()) {
             return XaBranchResult.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
-            return new XaBranchResult(XAException.XAER_RMFAIL, space.throttle().describeFullDisk());
-        } else if (!new XaBranchDeadLetterSender(space, destinations).deadLetter(branch)) {
+            return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+        } else if (!deadLetters.deadLetter(branch)) {
             return XaBranchResult.protocol("a destination of the branch has no dead-letter queue: xid=" + branch.xid());
         }
         LOGGER.warn("messages of an undecided transaction are dead-lettered: xid={}", branch.xid());
@@ -322,7 +331,7 @@ public final class XaBranchCompleter {
         } else if (store.outcomes().find(xid) == null) {
             return XaBranchResult.UNKNOWN;
         }
-        store.forgetOutcome(xid, space.stores().effects());
+        store.forgetOutcome(xid, effects);
         return XaBranchResult.OK;
     }
 
@@ -330,7 +339,7 @@ public final class XaBranchCompleter {
         if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
             return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
-            return XaBranchResult.protocol(space.throttle().describeFullDisk());
+            return XaBranchResult.protocol(throttle.describeFullDisk());
         }
         LOGGER.warn(
                 "heuristic commit by operator: xid={} clientId={}",

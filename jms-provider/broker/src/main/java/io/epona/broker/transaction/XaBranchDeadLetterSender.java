@@ -1,5 +1,7 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -16,15 +18,21 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /** Dead-letters the sends of a prepared branch, within a record group that the caller ends. */
-final class XaBranchDeadLetterSender {
-    private final TransactionDependencies space;
+public final class XaBranchDeadLetterSender {
     private final DestinationRegistry destinations;
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
-    private final EncodedMessage encoded = new EncodedMessage();
+    private final SentMessageRouter router;
+    private final QueuedMessageReader reader;
+    private final PendingCorruptionReports damage;
 
-    XaBranchDeadLetterSender(TransactionDependencies space, DestinationRegistry destinations) {
-        this.space = space;
+    public XaBranchDeadLetterSender(
+            DestinationRegistry destinations,
+            SentMessageRouter router,
+            QueuedMessageReader reader,
+            PendingCorruptionReports damage) {
         this.destinations = destinations;
+        this.router = router;
+        this.reader = reader;
+        this.damage = damage;
     }
 
     /** Returns false, and sends nothing, if a message has no dead-letter queue. */
@@ -35,7 +43,8 @@ final class XaBranchDeadLetterSender {
         if (targets.contains(SendDestination.NOWHERE)) {
             return false;
         }
-        forEach(branch, message -> send(message, targets.remove()), true);
+        EncodedMessageCopier copier = new EncodedMessageCopier();
+        forEach(branch, message -> send(message, targets.remove(), copier), true);
         branch.work().clear();
         return true;
     }
@@ -46,24 +55,25 @@ final class XaBranchDeadLetterSender {
             if (message.isIntact()) {
                 visitor.accept(message);
             } else if (isLast) {
-                space.stores().damage().report(new PendingCorruptionReports.Orphan(-1, message.bytes()));
+                damage.report(new PendingCorruptionReports.Orphan(-1, message.bytes()));
             }
         });
         for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
             LargeTransactionIterator walk =
                     new LargeTransactionIterator(large.transaction().parts());
             while (walk.next()) {
-                StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
+                StoredMessage message = reader.pending(walk.chunk(), walk.index());
                 if (message != null) {
                     visitor.accept(message);
                 } else if (isLast) {
-                    space.reader().quarantinePending(walk.chunk(), walk.index());
+                    reader.quarantinePending(walk.chunk(), walk.index());
                 }
             }
         }
     }
 
     private SendDestination targetOf(StoredMessage message) {
+        EncodedMessage encoded = new EncodedMessage();
         encoded.wrap(message.buffer(), message.offset(), message.length());
         String queue =
                 destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
@@ -73,19 +83,20 @@ final class XaBranchDeadLetterSender {
                 return destinations.target(queue, true, DestinationAuthorizer.BROKER);
             }
         } catch (RequestRejectedException e) {
-            space.publisher().logRejection("undecided transaction", e);
+            router.logRejection("undecided transaction", e);
         }
         return SendDestination.NOWHERE;
     }
 
-    private void send(StoredMessage message, SendDestination target) {
+    private void send(StoredMessage message, SendDestination target, EncodedMessageCopier copier) {
+        EncodedMessage encoded = new EncodedMessage();
         encoded.wrap(message.buffer(), message.offset(), message.length());
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put("JMS_Epona_DeadLetterCause", "undecided");
         properties.put(
                 "JMS_Epona_OriginalDestination",
                 (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
-        StoredMessage copy = rewriter.toQueue(message, target.nameText(), properties, encoded.dueMs());
-        space.publisher().publish(target, copy, null, null, false);
+        StoredMessage copy = copier.toQueue(message, target.nameText(), properties, encoded.dueMs());
+        router.publish(target, copy, null, null, false);
     }
 }

@@ -59,7 +59,7 @@ class BrokerConsistencyCheckTest {
                 work -> {},
                 () -> 1);
         state.open(journal);
-        memory = state.stores().memory();
+        memory = state.memory();
         queue = state.destinations().createQueue("orders");
         position = append(LENGTH);
         journal.retain(position, SHARE);

@@ -103,18 +103,17 @@ class CronSchedulerTest {
         };
         flow = new FlowControl(
                 loop,
-                new ProducerThrottle(loop, journal, state.stores().memory(), settings, () -> nowMs),
+                new ProducerThrottle(loop, journal, state.memory(), settings, () -> nowMs),
                 settings.limits().producerWindow());
         timetable = new CronScheduler(
                 loop,
                 flow,
                 () -> nowMs,
-                new CronScheduler.CronSchedulerContext(
-                        state.schedules(),
-                        state.producers(),
-                        state.destinations(),
-                        state.publisher(),
-                        state.effects()));
+                state.schedules(),
+                state.producers(),
+                state.destinations(),
+                state.publisher(),
+                state.effects());
         timetable.begin();
     }
 
@@ -132,7 +131,7 @@ class CronSchedulerTest {
 
     private void pass(Duration time) {
         nowMs += time.toMillis();
-        state.publisher().numbers().endCycle();
+        state.numbers().endCycle();
         List<Runnable> due = List.copyOf(scheduled);
         scheduled.clear();
         due.forEach(Runnable::run);
@@ -152,7 +151,7 @@ class CronSchedulerTest {
 
     /** The due times of the messages in the queue, taken from their ids. */
     private List<String> sent() {
-        QueuedMessageReader reader = new QueuedMessageReader(journal, state.stores());
+        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.damage());
         List<String> times = new ArrayList<>();
         state.destinations().findQueue("jobs").forEach((chunk, index) -> {
             StoredMessage message = reader.stored(chunk, index);

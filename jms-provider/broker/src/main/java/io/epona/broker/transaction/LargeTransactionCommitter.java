@@ -1,5 +1,6 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.SendDestination;
@@ -9,7 +10,9 @@ import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.JournalReferenceCounts;
 import io.epona.broker.store.LargeTransactionRecordEncoder;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -20,43 +23,53 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Commits a large transaction: numbers its messages and adds them to their queues, which deliver them once the commit
+ * Commits large transactions: numbers their messages and adds them to their queues, which deliver them once the commit
  * is durable.
  */
-final class LargeTransactionCommit {
-    private final TransactionDependencies space;
-    private final LargeTransaction transaction;
-    /** Null if the sender is no longer known. */
-    private final SendingConnectionIdentity sender;
-
-    private final Route[] routes;
-    private final List<MessageQueue> room = new ArrayList<>();
-    /** Messages that a selector keeps out of a queue. */
-    private final Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
+public final class LargeTransactionCommitter {
+    private final LargeTransactionStore store;
+    private final SentMessageRouter router;
+    private final QueuedMessageReader reader;
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
 
     private record Route(SendDestination target, List<MessageQueue> queues) {}
 
-    /** Resolves the targets. This may create destinations, so no record group may be open. */
-    LargeTransactionCommit(
-            TransactionDependencies space, LargeTransaction transaction, SendingConnectionIdentity sender) {
-        assert !space.stores().effects().isGroupOpen();
-        this.space = space;
-        this.transaction = transaction;
-        this.sender = sender;
-        this.routes = new Route[transaction.parts().size()];
+    public LargeTransactionCommitter(
+            LargeTransactionStore store,
+            SentMessageRouter router,
+            QueuedMessageReader reader,
+            JournalEffectWriter effects,
+            JournalReferenceCounts references) {
+        this.store = store;
+        this.router = router;
+        this.reader = reader;
+        this.effects = effects;
+        this.references = references;
+    }
+
+    /**
+     * Resolves a transaction's targets. This may create destinations, so no record group may be open.
+     *
+     * @param sender null if it is no longer known
+     * @return commits the transaction, within a record group that the caller ends
+     */
+    Runnable prepare(LargeTransaction transaction, SendingConnectionIdentity sender) {
+        assert !effects.isGroupOpen();
+        Route[] routes = new Route[transaction.parts().size()];
         for (DestinationSends part : transaction.parts()) {
             routes[part.ordinal()] = route(part);
         }
+        return () -> commit(transaction, sender, routes);
     }
 
-    /** Commits, within a record group that the caller ends. */
-    void run() {
+    private void commit(LargeTransaction transaction, SendingConnectionIdentity sender, Route[] routes) {
         IntArrayList pairs = new IntArrayList();
         IntArrayList destinations = new IntArrayList();
         for (DestinationSends part : transaction.parts()) {
             SendDestination target = routes[part.ordinal()].target();
             if (target != null) {
-                space.publisher().onPublished(target, part.messages().messageCount());
+                router.onPublished(target, part.messages().messageCount());
                 destinations.addInt(target.number());
             }
             for (MessageQueue queue : routes[part.ordinal()].queues()) {
@@ -66,20 +79,31 @@ final class LargeTransactionCommit {
                 }
             }
         }
-        long shift = space.publisher().takeNumber();
-        space.publisher().resumeAfter(shift + transaction.lastOrdinal());
-        new LargeTransactionRecordEncoder(space.stores().effects())
-                .committed(transaction.number(), shift, pairs, false);
-        long position = space.stores().effects().lastPosition();
+        long shift = router.takeNumber();
+        router.resumeAfter(shift + transaction.lastOrdinal());
+        new LargeTransactionRecordEncoder(effects).committed(transaction.number(), shift, pairs, false);
+        long position = effects.lastPosition();
+        // The messages that a selector keeps out of a queue.
+        Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
+        List<MessageQueue> scratch = new ArrayList<>();
         LargeTransactionIterator walk = new LargeTransactionIterator(transaction.parts());
         while (walk.next()) {
-            move(walk, shift);
+            Route route = routes[walk.part().ordinal()];
+            long number = shift + walk.chunk().number(walk.index());
+            List<MessageQueue> queues = route.queues();
+            if (route.target() != null && route.target().isSelective()) {
+                StoredMessage message = reader.pending(walk.chunk(), walk.index());
+                // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
+                queues = message == null ? queues : route.target().selected(message, sender, scratch);
+                exclude(route.queues(), queues, number, excluded);
+            }
+            move(walk, number, queues);
         }
-        excluded.forEach((queue, numbers) -> space.stores().effects().messagesRemoved(queue.number(), numbers, false));
+        excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers, false));
         for (Route route : routes) {
             route.queues().forEach(queue -> queue.withhold(shift + 1, position));
         }
-        space.large().end(transaction, shift, position, destinations);
+        store.end(transaction, shift, position, destinations);
     }
 
     private Route route(DestinationSends part) {
@@ -90,13 +114,13 @@ final class LargeTransactionCommit {
                 if (first == null) {
                     return new Route(null, List.of());
                 }
-                target = space.publisher().route(first, null, DestinationAuthorizer.BROKER);
+                target = router.route(first, null, DestinationAuthorizer.BROKER);
             }
             // Unfiltered: selectors are evaluated per message.
             return new Route(target, List.copyOf(target.queues()));
         } catch (RequestRejectedException e) {
             // The send was accepted earlier, so its destination has since been forbidden or deleted.
-            space.publisher().logRejection("large transaction", e);
+            router.logRejection("large transaction", e);
             return new Route(null, List.of());
         }
     }
@@ -104,36 +128,25 @@ final class LargeTransactionCommit {
     /** Returns null if all messages are corrupt and the destination is unknown; they are then quarantined. */
     private StoredMessage firstIntact(DestinationSends part) {
         for (LargeTransactionIterator walk = new LargeTransactionIterator(List.of(part)); walk.next(); ) {
-            StoredMessage message = space.reader().pending(walk.chunk(), walk.index());
+            StoredMessage message = reader.pending(walk.chunk(), walk.index());
             if (message != null) {
                 return message;
             }
         }
-        part.messages().forEach(space.reader()::quarantinePending);
+        part.messages().forEach(reader::quarantinePending);
         return null;
     }
 
-    private void move(LargeTransactionIterator walk, long shift) {
+    private void move(LargeTransactionIterator walk, long number, List<MessageQueue> queues) {
         QueueEntryChunk chunk = walk.chunk();
         int index = walk.index();
-        long number = shift + chunk.number(index);
-        Route route = routes[walk.part().ordinal()];
-        List<MessageQueue> queues = route.queues();
-        if (route.target() != null && route.target().isSelective()) {
-            StoredMessage message = space.reader().pending(chunk, index);
-            // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
-            queues = message == null ? queues : route.target().selected(message, sender, room);
-            exclude(route.queues(), queues, number);
-        }
-        space.stores().references().release(chunk, index);
+        references.release(chunk, index);
         boolean isSpilled =
                 QueueEntryAttributes.isSpilled(chunk.traits(index)) || !SentMessageRouter.hasDurableQueue(queues);
         int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
         long group = MessageGroupKey.asSent(chunk.group(index));
         for (int i = 0; i < queues.size(); i++) {
-            space.stores()
-                    .references()
-                    .retain(chunk.position(index), QueueEntryAttributes.share(chunk.length(index), traits));
+            references.retain(chunk.position(index), QueueEntryAttributes.share(chunk.length(index), traits));
             queues.get(i)
                     .add(
                             number,
@@ -149,7 +162,11 @@ final class LargeTransactionCommit {
         }
     }
 
-    private void exclude(List<MessageQueue> queues, List<MessageQueue> admitting, long number) {
+    private static void exclude(
+            List<MessageQueue> queues,
+            List<MessageQueue> admitting,
+            long number,
+            Map<MessageQueue, LongArrayList> excluded) {
         for (MessageQueue queue : queues) {
             if (queue.isDurable() && !admitting.contains(queue)) {
                 excluded.computeIfAbsent(queue, key -> new LongArrayList()).addLong(number);

@@ -1,0 +1,89 @@
+package io.epona.broker.session;
+
+import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.flow.BlockedSendQueue;
+import io.epona.broker.flow.FlowControl;
+import io.epona.broker.flow.ProducerCredit;
+import io.epona.broker.flow.SendCapacityCheck;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.ResponsesAwaitingDurability;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.XaBranchAssociations;
+import java.util.function.Supplier;
+
+/** Assembles the parts of a session. Event loop only. */
+public final class BrokerSessionFactory implements BrokerConnection.SessionFactory {
+    private final BrokerState state;
+    private final FlowControl flow;
+    private final DeliveryScheduler deliveries;
+    private final XaBranchAssociations branches;
+    private final Supplier<TransactionSendBuffer> transactions;
+    private final ResponsesAwaitingDurability confirmations;
+    private final BrokerFrameEncoder frames;
+
+    /** @param transactions creates the send buffer of a session */
+    public BrokerSessionFactory(
+            BrokerState state,
+            FlowControl flow,
+            DeliveryScheduler deliveries,
+            XaBranchAssociations branches,
+            Supplier<TransactionSendBuffer> transactions,
+            ResponsesAwaitingDurability confirmations,
+            BrokerFrameEncoder frames) {
+        this.state = state;
+        this.flow = flow;
+        this.deliveries = deliveries;
+        this.branches = branches;
+        this.transactions = transactions;
+        this.confirmations = confirmations;
+        this.frames = frames;
+    }
+
+    @Override
+    public BrokerSession create(BrokerConnection connection, int number, long producerId) {
+        JournalEffectWriter effects = state.effects();
+        TransactionSendBuffer transaction = transactions.get();
+        ProducerCredit credit =
+                flow.newCredit(bytes -> connection.write(peer -> frames.producerCredit(peer, number, bytes)));
+        BlockedSendQueue blocked = flow.newBlockedSendQueue();
+        SessionConfirmationSender confirmer = new SessionConfirmationSender(
+                connection.socket(),
+                connection.totals(),
+                number,
+                producerId,
+                credit,
+                effects,
+                state.producers(),
+                confirmations,
+                frames);
+        SessionAcknowledger acknowledger =
+                new SessionAcknowledger(connection.consumers(), confirmer, effects, deliveries.removal());
+        SendCapacityCheck capacity = new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged);
+        BrokerSendPipeline sendPipeline = new BrokerSendPipeline(
+                connection.sender(),
+                connection.permissions(),
+                transaction,
+                credit,
+                blocked,
+                capacity,
+                confirmer,
+                state.publisher(),
+                effects,
+                state.memory(),
+                flow,
+                deliveries.statistics());
+        LocalTransactionCommitter committer = new LocalTransactionCommitter(
+                connection.sender(), transaction, blocked, acknowledger, confirmer, effects, flow.throttle());
+        return new BrokerSession(
+                connection.sender(),
+                branches,
+                transaction,
+                credit,
+                blocked,
+                confirmer,
+                acknowledger,
+                sendPipeline,
+                committer);
+    }
+}
