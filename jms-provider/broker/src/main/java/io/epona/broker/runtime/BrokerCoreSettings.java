@@ -77,54 +77,6 @@ public record BrokerCoreSettings(
                 QueueEntryChunk.CAPACITY);
     }
 
-    /** Returns a copy with another heap budget. */
-    public BrokerCoreSettings withHeapBudget(long bytes) {
-        return new BrokerCoreSettings(
-                limits,
-                resumeGraceMs,
-                isDurable,
-                durability,
-                destinations,
-                users,
-                transactions,
-                maxHeartbeatMs,
-                bytes,
-                rejectionLimit,
-                chunkCapacity);
-    }
-
-    /** Returns a copy that remembers another number of rejections. */
-    public BrokerCoreSettings withRejectionLimit(int limit) {
-        return new BrokerCoreSettings(
-                limits,
-                resumeGraceMs,
-                isDurable,
-                durability,
-                destinations,
-                users,
-                transactions,
-                maxHeartbeatMs,
-                heapBudget,
-                limit,
-                chunkCapacity);
-    }
-
-    /** Returns a copy whose queues have smaller chunks, so that a few messages fill several. */
-    public BrokerCoreSettings withChunkCapacity(int capacity) {
-        return new BrokerCoreSettings(
-                limits,
-                resumeGraceMs,
-                isDurable,
-                durability,
-                destinations,
-                users,
-                transactions,
-                maxHeartbeatMs,
-                heapBudget,
-                rejectionLimit,
-                capacity);
-    }
-
     /**
      * The timeout and retention of XA branches.
      *

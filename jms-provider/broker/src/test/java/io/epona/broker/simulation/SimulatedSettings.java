@@ -48,17 +48,6 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
         Durability level = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;
         Limits limits = new Limits(
                 memory(setup, random), oneOf(random, 64 * KIB, 2 * MIB), oneOf(random, 1, 1_000, 30_000, MIB), 100);
-        BrokerCoreSettings core = new BrokerCoreSettings(
-                        limits,
-                        GRACE_MS,
-                        true,
-                        level,
-                        destinations(setup),
-                        setup.has(ModelTestFeature.USERS) ? Users.of(USERS, false, null) : Users.none(),
-                        new BrokerCoreSettings.XaSettings(
-                                DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS))
-                // Ample, so that nothing is rejected, but everything is accounted for.
-                .withHeapBudget(1024L * MIB);
         JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
                 .level(level == Durability.OS ? DurabilityLevel.OS : DurabilityLevel.FSYNC)
                 // Only with the largest size does compaction drop an unreferenced segment at once, as it does by
@@ -74,7 +63,21 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
         int diskLatencyNs = oneOf(random, 0, 400_000);
         int pipelineOneIn = oneOf(random, 1, 4, 200);
         int chunkCapacity = oneOf(random, 4, 8, 32, QueueEntryChunk.CAPACITY);
-        return new SimulatedSettings(core.withChunkCapacity(chunkCapacity), journal, diskLatencyNs, pipelineOneIn);
+        BrokerCoreSettings core = new BrokerCoreSettings(
+                limits,
+                GRACE_MS,
+                true,
+                level,
+                destinations(setup),
+                setup.has(ModelTestFeature.USERS) ? Users.of(USERS, false, null) : Users.none(),
+                new BrokerCoreSettings.XaSettings(
+                        DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS),
+                BrokerCoreSettings.MAX_HEARTBEAT_MS,
+                // Ample, so that nothing is rejected, but everything is accounted for.
+                1024L * MIB,
+                BrokerCoreSettings.REJECTION_LIMIT,
+                chunkCapacity);
+        return new SimulatedSettings(core, journal, diskLatencyNs, pipelineOneIn);
     }
 
     /** A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict. */

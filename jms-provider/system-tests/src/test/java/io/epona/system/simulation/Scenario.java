@@ -1,5 +1,6 @@
 package io.epona.system.simulation;
 
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
@@ -188,17 +189,19 @@ record Scenario(
                 has(Feature.CATCH_UP) ? 256 * KIB : oneOf(random, List.of(64 * KIB, 2 * MIB)),
                 oneOf(random, List.of(1, 30_000, MIB)),
                 1_000);
-        BrokerCoreSettings settings = new BrokerCoreSettings(
-                        limits,
-                        graceMs,
-                        true,
-                        durability,
-                        destinations,
-                        has(Feature.PERMISSIONS) ? users("granted.txt") : Users.none(),
-                        new BrokerCoreSettings.XaSettings(
-                                isHealthy() ? HOUR_MS : oneOf(random, List.of(8_000, 300_000)), retentionMs()))
-                .withHeapBudget(has(Feature.SMALL_HEAP) ? MIB : 1024L * MIB);
-        return has(Feature.TINY_TABLES) ? settings.withRejectionLimit(2) : settings;
+        return new BrokerCoreSettings(
+                limits,
+                graceMs,
+                true,
+                durability,
+                destinations,
+                has(Feature.PERMISSIONS) ? users("granted.txt") : Users.none(),
+                new BrokerCoreSettings.XaSettings(
+                        isHealthy() ? HOUR_MS : oneOf(random, List.of(8_000, 300_000)), retentionMs()),
+                BrokerCoreSettings.MAX_HEARTBEAT_MS,
+                has(Feature.SMALL_HEAP) ? MIB : 1024L * MIB,
+                has(Feature.TINY_TABLES) ? 2 : BrokerCoreSettings.REJECTION_LIMIT,
+                QueueEntryChunk.CAPACITY);
     }
 
     private static DestinationLimits limit(DestinationLimits.AtLimit policy) {
