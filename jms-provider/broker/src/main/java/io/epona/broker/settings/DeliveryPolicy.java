@@ -1,5 +1,7 @@
 package io.epona.broker.settings;
 
+import io.epona.broker.settings.key.AllowedValues;
+import io.epona.broker.settings.key.DestinationKey;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 
@@ -24,13 +26,13 @@ public record DeliveryPolicy(
         String deadLetterQueue,
         String expiryQueue) {
     /** The highest allowed {@code maxDeliveries}. */
-    public static final int MAX_DELIVERIES = 65_535;
+    public static final int MAX_DELIVERIES = AllowedValues.MAX_DELIVERIES;
 
     /** The longest allowed delay: one year. */
-    public static final long MAX_DELAY_MS = 31_536_000_000L;
+    public static final long MAX_DELAY_MS = AllowedValues.MAX_DURATION_MS;
 
     /** The highest allowed {@code redeliveryBackoff}. */
-    public static final double MAX_BACKOFF = 100;
+    public static final double MAX_BACKOFF = AllowedValues.MAX_BACKOFF;
 
     /** Stands for the name of the destination. */
     private static final char PLACEHOLDER = '*';
@@ -96,5 +98,16 @@ public record DeliveryPolicy(
             throw new IllegalArgumentException(
                     "setting out of range: key=" + key + " value=" + value + " allowed=" + min + ".." + max);
         }
+    }
+
+    DeliveryPolicy overriddenBy(DestinationProperties properties) {
+        return new DeliveryPolicy(
+                Integer.parseInt(properties.get(DestinationKey.MAX_DELIVERIES, maxDeliveries)),
+                Long.parseLong(properties.get(DestinationKey.REDELIVERY_DELAY_MS, redeliveryDelayMs)),
+                Double.parseDouble(properties.get(DestinationKey.REDELIVERY_BACKOFF, redeliveryBackoff)),
+                Long.parseLong(properties.get(DestinationKey.MAX_REDELIVERY_DELAY_MS, maxRedeliveryDelayMs)),
+                Double.parseDouble(properties.get(DestinationKey.REDELIVERY_JITTER, redeliveryJitter)),
+                properties.get(DestinationKey.DEAD_LETTER_QUEUE, deadLetterQueue),
+                properties.get(DestinationKey.EXPIRY_QUEUE, expiryQueue));
     }
 }

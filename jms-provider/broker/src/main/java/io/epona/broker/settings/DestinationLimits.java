@@ -1,5 +1,7 @@
 package io.epona.broker.settings;
 
+import io.epona.broker.settings.key.AllowedValues;
+import io.epona.broker.settings.key.DestinationKey;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -13,7 +15,7 @@ import java.util.Optional;
  */
 public record DestinationLimits(long maxMessages, long maxBytes, long maxAgeMs, AtLimit atLimit) {
     /** The highest allowed {@code maxMessages} and {@code maxBytes}. */
-    public static final long MAX_COUNT = 1L << 50;
+    public static final long MAX_COUNT = AllowedValues.MAX_COUNT;
 
     /** No limits. */
     public static final DestinationLimits NONE = new DestinationLimits(0, 0, 0, AtLimit.BLOCK);
@@ -64,5 +66,14 @@ public record DestinationLimits(long maxMessages, long maxBytes, long maxAgeMs, 
     /** Whether a limit evicts the oldest messages instead of holding back producers. */
     public boolean isForOldest() {
         return isAny() && (atLimit == AtLimit.DROP_OLDEST || atLimit == AtLimit.DEAD_LETTER);
+    }
+
+    DestinationLimits overriddenBy(DestinationProperties properties) {
+        return new DestinationLimits(
+                Long.parseLong(properties.get(DestinationKey.MAX_MESSAGES, maxMessages)),
+                Long.parseLong(properties.get(DestinationKey.MAX_BYTES, maxBytes)),
+                Long.parseLong(properties.get(DestinationKey.MAX_AGE_MS, maxAgeMs)),
+                AtLimit.named(properties.get(DestinationKey.AT_LIMIT, atLimit.label()))
+                        .orElseThrow());
     }
 }

@@ -1,5 +1,7 @@
 package io.epona.broker.settings;
 
+import io.epona.broker.settings.key.DestinationKey;
+
 /**
  * How long the log retains consumed messages for replay.
  *
@@ -30,5 +32,11 @@ public record Retention(long ms, long bytes) {
      */
     public boolean keeps(long ageMs, long distance) {
         return isAny() && (ms == 0 || ageMs < ms) && (bytes == 0 || distance < bytes);
+    }
+
+    Retention overriddenBy(DestinationProperties properties) {
+        return new Retention(
+                Long.parseLong(properties.get(DestinationKey.RETENTION_MS, ms)),
+                Long.parseLong(properties.get(DestinationKey.RETENTION_BYTES, bytes)));
     }
 }

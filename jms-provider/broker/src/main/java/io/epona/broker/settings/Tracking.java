@@ -1,5 +1,6 @@
 package io.epona.broker.settings;
 
+import io.epona.broker.settings.key.DestinationKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -77,7 +78,13 @@ public record Tracking(List<String> indexedProperties, Trace trace) {
     }
 
     /** The names, comma-separated. */
-    String names() {
+    private String names() {
         return String.join(SEPARATOR, indexedProperties);
+    }
+
+    Tracking overriddenBy(DestinationProperties properties) {
+        return of(
+                properties.get(DestinationKey.INDEXED_PROPERTIES, names()),
+                properties.get(DestinationKey.TRACE, trace.label()));
     }
 }

@@ -2,193 +2,109 @@ package io.epona.server.config;
 
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
-import io.epona.broker.settings.DestinationLimits.AtLimit;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
+import io.epona.broker.settings.key.AllowedValues;
+import io.epona.broker.settings.key.DestinationKey;
+import io.epona.protocol.text.QuantityUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 
-/** The per-destination keys, which apply to names that match a pattern: {@code destinations.<pattern>.<key>}. */
-public enum DestinationConfigKey {
-    /** Deliveries. */
-    MAX_DELIVERIES(
-            "maxDeliveries",
-            "" + DeliveryPolicy.DEFAULT.maxDeliveries(),
-            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELIVERIES, ""),
-            "delivery attempts before a message is dead-lettered; 0: unlimited"),
-    /** Delay. */
-    REDELIVERY_DELAY_MS(
-            "redeliveryDelayMs",
-            "" + DeliveryPolicy.DEFAULT.redeliveryDelayMs(),
-            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "delay before the first redelivery"),
-    /** Backoff. */
-    REDELIVERY_BACKOFF(
-            "redeliveryBackoff",
-            plain(DeliveryPolicy.DEFAULT.redeliveryBackoff()),
-            ConfigValueRule.decimal(1, DeliveryPolicy.MAX_BACKOFF),
-            "exponential backoff multiplier for the redelivery delay"),
-    /** Longest delay. */
-    MAX_REDELIVERY_DELAY_MS(
-            "maxRedeliveryDelayMs",
-            "" + DeliveryPolicy.DEFAULT.maxRedeliveryDelayMs(),
-            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "maximum redelivery delay, before jitter"),
-    /** Jitter. */
-    REDELIVERY_JITTER(
-            "redeliveryJitter",
-            plain(DeliveryPolicy.DEFAULT.redeliveryJitter()),
-            ConfigValueRule.decimal(0, 1),
-            "fraction by which each delay is randomly lengthened or shortened"),
-    /** Dead letters. */
-    DEAD_LETTER_QUEUE(
-            "deadLetterQueue",
-            DeliveryPolicy.DEFAULT.deadLetterQueue(),
-            ConfigValueRule.optionalText(),
-            "queue for messages that reach `maxDeliveries`; `*` expands to the destination's name; empty: drop"
-                    + " them"),
-    /** Expired messages. */
-    EXPIRY_QUEUE(
-            "expiryQueue",
-            DeliveryPolicy.DEFAULT.expiryQueue(),
-            ConfigValueRule.optionalText(),
-            "queue for expired messages, named like `deadLetterQueue`; empty: drop them"),
-    /** Messages. */
-    MAX_MESSAGES(
-            "maxMessages",
-            "0",
-            ConfigValueRule.number(0, DestinationLimits.MAX_COUNT, ""),
-            "maximum number of messages in a queue, or in each subscription to a topic; 0: unlimited"),
-    /** Bytes. */
-    MAX_BYTES(
-            "maxBytes",
-            "0",
-            ConfigValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
-            "maximum total size of those messages; 0: unlimited"),
-    /** Age. */
-    MAX_AGE_MS(
-            "maxAgeMs",
-            "0",
-            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "maximum age of the oldest message; 0: unlimited"),
-    /** Overflow policy. */
-    AT_LIMIT(
-            "atLimit",
-            DestinationLimits.NONE.atLimit().label(),
-            ConfigValueRule.oneWordOf(
-                    Arrays.stream(AtLimit.values()).map(AtLimit::label).toList()),
-            "overflow policy when a [limit](configuration.md#destination-limits) is reached"),
-    /** Retention. */
-    RETENTION_MS(
-            "retentionMs",
-            "0",
-            ConfigValueRule.number(0, DeliveryPolicy.MAX_DELAY_MS, "ms"),
-            "how long consumed messages are retained for [replay](../guide/replay.md); 0: no retention, unless"
-                    + " `retentionBytes` is set"),
-    /** Retention size limit. */
-    RETENTION_BYTES(
-            "retentionBytes",
-            "0",
-            ConfigValueRule.number(0, DestinationLimits.MAX_COUNT, "bytes"),
-            "how many bytes of the destination's newest messages are retained; 0: no size limit"),
-    /** Search. */
-    INDEXED_PROPERTIES(
-            "indexedProperties",
-            "",
-            ConfigValueRule.names(),
-            "message properties to [index](../operations/search.md#the-index) for search and selectors"),
-    /** Trace. */
-    TRACE(
-            "trace",
-            Tracking.DEFAULT.trace().label(),
-            ConfigValueRule.oneWordOf(Tracking.Trace.labels()),
-            "which deliveries are recorded in memory for [message traces](../operations/search.md#trace); `sampled`: one in a"
-                    + " hundred");
+/** A per-destination key of the configuration, which applies to names that match a pattern: {@code destinations.<pattern>.<key>}. */
+public record DestinationConfigKey(DestinationKey definition) implements Comparable<DestinationConfigKey> {
+    private static final Set<DestinationKey> SET_DIRECTLY =
+            Set.of(DestinationKey.DEAD_LETTER_QUEUE, DestinationKey.EXPIRY_QUEUE, DestinationKey.INDEXED_PROPERTIES);
 
-    private final String key;
-    private final String defaultText;
-    private final ConfigValueRule rule;
-    private final String meaning;
-
-    DestinationConfigKey(String key, String defaultText, ConfigValueRule rule, String meaning) {
-        this.key = key;
-        this.defaultText = defaultText;
-        this.rule = rule;
-        this.meaning = meaning;
+    /** Returns all keys, in the order of the manual. */
+    public static List<DestinationConfigKey> values() {
+        return Arrays.stream(DestinationKey.values())
+                .filter(key -> key.scope() == DestinationKey.Scope.CONFIGURABLE)
+                .map(DestinationConfigKey::new)
+                .toList();
     }
 
-    private static String plain(double value) {
-        return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
+    static Optional<DestinationConfigKey> named(String key) {
+        return values().stream().filter(each -> each.key().equals(key)).findFirst();
     }
 
     /** Returns the last component of the key's name in the configuration file. */
     public String key() {
-        return key;
-    }
-
-    /** Returns the allowed values if they are a few words, otherwise an empty list. */
-    public List<String> choices() {
-        List<String> words = List.of(rule.allowed().split(", "));
-        return words.size() > 1 && words.stream().allMatch(rule.accepts()) ? words : List.of();
-    }
-
-    /** Returns the meaning as plain text, without the manual's Markdown. */
-    public String description() {
-        return meaning.replaceAll("\\[(.*?)]\\(.*?\\)", "$1").replace("`", "");
-    }
-
-    String defaultText() {
-        return defaultText;
+        return definition.key();
     }
 
     ConfigValueRule rule() {
-        return rule;
+        AllowedValues allowed = definition.allowed();
+        return switch (allowed.kind()) {
+            case WHOLE -> ConfigValueRule.number(allowed.min(), allowed.max(), unit(allowed.unit()));
+            case DECIMAL -> ConfigValueRule.decimal(allowed.min(), allowed.max());
+            case WORD -> ConfigValueRule.oneWordOf(allowed.words());
+            case NAMES -> ConfigValueRule.names();
+            case TEXT -> ConfigValueRule.optionalText();
+        };
+    }
+
+    private static String unit(QuantityUnit unit) {
+        return switch (unit) {
+            case NONE -> "";
+            case BYTES -> "bytes";
+            case MILLISECONDS -> "ms";
+        };
     }
 
     /** Returns the key's row for the table in the manual. */
     public String row() {
-        String shown = defaultText.isEmpty() ? "none" : "`" + defaultText + "`";
-        return "| `" + key + "` | " + shown + " | " + rule.allowed() + " | " + rule.unit() + " | " + meaning + " |";
+        String shown = definition.defaultText().isEmpty() ? "none" : "`" + definition.defaultText() + "`";
+        ConfigValueRule rule = rule();
+        return "| `" + key() + "` | " + shown + " | " + rule.allowed() + " | " + rule.unit() + " | "
+                + definition.meaning() + " |";
     }
 
-    static Optional<DestinationConfigKey> named(String key) {
-        return Arrays.stream(values()).filter(each -> each.key.equals(key)).findFirst();
+    @Override
+    public int compareTo(DestinationConfigKey other) {
+        return definition.compareTo(other.definition);
     }
 
-    /** Builds the delivery policy from a function that returns a key's value, given the key and its default. */
-    static DeliveryPolicy policy(BiFunction<DestinationConfigKey, String, String> values) {
-        return new DeliveryPolicy(
-                Integer.parseInt(MAX_DELIVERIES.in(values)),
-                Long.parseLong(REDELIVERY_DELAY_MS.in(values)),
-                Double.parseDouble(REDELIVERY_BACKOFF.in(values)),
-                Long.parseLong(MAX_REDELIVERY_DELAY_MS.in(values)),
-                Double.parseDouble(REDELIVERY_JITTER.in(values)),
-                DEAD_LETTER_QUEUE.in(values),
-                EXPIRY_QUEUE.in(values));
-    }
-
-    /** Builds the destination limits in the same way. */
-    static DestinationLimits limits(BiFunction<DestinationConfigKey, String, String> values) {
-        return new DestinationLimits(
-                Long.parseLong(MAX_MESSAGES.in(values)),
-                Long.parseLong(MAX_BYTES.in(values)),
-                Long.parseLong(MAX_AGE_MS.in(values)),
-                AtLimit.named(AT_LIMIT.in(values)).orElseThrow());
-    }
-
-    /** Builds the history retention in the same way. */
-    static Retention retention(BiFunction<DestinationConfigKey, String, String> values) {
-        return new Retention(Long.parseLong(RETENTION_MS.in(values)), Long.parseLong(RETENTION_BYTES.in(values)));
-    }
-
-    /** Builds the indexing and trace settings in the same way. */
-    static Tracking tracking(BiFunction<DestinationConfigKey, String, String> values) {
-        return Tracking.of(INDEXED_PROPERTIES.in(values), TRACE.in(values));
-    }
-
-    private String in(BiFunction<DestinationConfigKey, String, String> values) {
-        return values.apply(this, defaultText);
+    /**
+     * Returns the settings with one more rule at the end.
+     *
+     * @param values gives each key's value, which its {@link #rule} has accepted
+     */
+    static DestinationSettings withRule(
+            DestinationSettings settings, String pattern, Function<DestinationKey, String> values) {
+        // The file allows longer texts than a property does, so those are set directly.
+        DeliveryPolicy defaults = DeliveryPolicy.DEFAULT;
+        DeliveryPolicy policy = new DeliveryPolicy(
+                defaults.maxDeliveries(),
+                defaults.redeliveryDelayMs(),
+                defaults.redeliveryBackoff(),
+                defaults.maxRedeliveryDelayMs(),
+                defaults.redeliveryJitter(),
+                values.apply(DestinationKey.DEAD_LETTER_QUEUE),
+                values.apply(DestinationKey.EXPIRY_QUEUE));
+        Tracking tracking = Tracking.of(
+                values.apply(DestinationKey.INDEXED_PROPERTIES),
+                Tracking.DEFAULT.trace().label());
+        SortedMap<String, String> others = new TreeMap<>();
+        for (DestinationConfigKey key : values()) {
+            String value = values.apply(key.definition);
+            if (!SET_DIRECTLY.contains(key.definition)) {
+                // The file also allows -0.
+                others.put(key.key(), value.matches("-0+") ? "0" : value);
+            }
+        }
+        DestinationProperties properties = new DestinationProperties(others);
+        return settings.with(
+                pattern,
+                properties.over(policy),
+                properties.over(DestinationLimits.NONE),
+                properties.over(Retention.NONE),
+                properties.over(tracking));
     }
 }

@@ -2,6 +2,7 @@ package io.epona.server.config;
 
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.key.DestinationKey;
 import io.epona.protocol.Wildcards;
 import io.epona.protocol.text.QuantityUnit;
 import io.epona.server.TypoCorrection;
@@ -15,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -93,7 +94,7 @@ public final class ServerConfiguration {
                 DestinationConfigKey.named(entry.key().substring(lastDot + 1));
         if (key.isEmpty()) {
             String prefix = DESTINATIONS + pattern + ".";
-            List<String> keys = Arrays.stream(DestinationConfigKey.values())
+            List<String> keys = DestinationConfigKey.values().stream()
                     .map(DestinationConfigKey::key)
                     .toList();
             throw unknown(entry, keys.stream().map(prefix::concat), " allowed=" + String.join(",", keys));
@@ -126,7 +127,7 @@ public final class ServerConfiguration {
                     .toList()
                     .forEach(other -> later.put(other, rules.remove(other)));
         }
-        rules.put(pattern, new EnumMap<>(DestinationConfigKey.class));
+        rules.put(pattern, new TreeMap<>());
         rules.putAll(later);
     }
 
@@ -218,28 +219,23 @@ public final class ServerConfiguration {
     /** Returns the settings of queues and topics. */
     public DestinationSettings destinations() {
         DestinationSettings settings = DestinationSettings.DEFAULT.autoCreated(flag(ConfigKey.AUTO_CREATE));
-        for (Map.Entry<String, Map<DestinationConfigKey, Value>> rule : rules.entrySet()) {
-            BiFunction<DestinationConfigKey, String, String> values = (key, defaultText) -> {
-                Value value = rule.getValue().get(key);
-                return value == null ? defaultText : value.text();
-            };
-            settings = settings.with(
-                    rule.getKey(),
-                    DestinationConfigKey.policy(values),
-                    DestinationConfigKey.limits(values),
-                    DestinationConfigKey.retention(values),
-                    DestinationConfigKey.tracking(values));
+        for (String pattern : rules.keySet()) {
+            settings = DestinationConfigKey.withRule(settings, pattern, key -> ruleText(pattern, key));
         }
         return settings;
     }
 
     /** Returns the configured value for the queue or topic of this name, which its own property would override. */
-    public String destinationText(String name, DestinationConfigKey key) {
+    public String destinationText(String name, DestinationKey key) {
         return destinations()
                 .patternOf(name)
-                .map(pattern -> rules.get(pattern).get(key))
-                .map(Value::text)
+                .map(pattern -> ruleText(pattern, key))
                 .orElse(key.defaultText());
+    }
+
+    private String ruleText(String pattern, DestinationKey key) {
+        Value value = rules.get(pattern).get(new DestinationConfigKey(key));
+        return value == null ? key.defaultText() : value.text();
     }
 
     /** Returns the per-destination values by full key. */

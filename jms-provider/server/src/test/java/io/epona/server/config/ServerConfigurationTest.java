@@ -37,7 +37,7 @@ class ServerConfigurationTest {
     void shouldListTheKeysAsTheManualDoes() throws IOException {
         List<String> expected = Stream.concat(
                         Arrays.stream(ConfigKey.values()).map(ConfigKey::row),
-                        Arrays.stream(DestinationConfigKey.values()).map(DestinationConfigKey::row))
+                        DestinationConfigKey.values().stream().map(DestinationConfigKey::row))
                 .toList();
 
         List<String> documented = Files.readAllLines(MANUAL).stream()
