@@ -4,18 +4,13 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.text.JsonWriter;
-import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Closes a connection. */
 @Command(
@@ -26,8 +21,6 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:success", "1:failed, or no such connection", "2:usage error"})
 final class ConnectionsCloseCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(
             paramLabel = "CONNECTION",
@@ -42,10 +35,7 @@ final class ConnectionsCloseCommand implements Callable<Integer> {
         try (EponaAdmin admin = options.connect()) {
             admin.closeConnection(connection);
         }
-        PrintWriter out = spec.commandLine().getOut();
-        Map<String, Object> fields = Map.of("closed", connection);
-        out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(fields));
-        out.flush();
+        options.print(Map.of("closed", connection));
         return CliExitCode.OK;
     }
 }

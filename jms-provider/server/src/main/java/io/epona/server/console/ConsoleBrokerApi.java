@@ -45,22 +45,6 @@ final class ConsoleBrokerApi {
         return usage;
     }
 
-    HttpHandlerResponse history(HttpHandlerRequest request) throws HttpException, JMSException {
-        return HttpHandlerResponse.report(request.login(), "metricsHistory", request.text("destination", ""));
-    }
-
-    HttpHandlerResponse syncs(HttpHandlerRequest request) throws HttpException, JMSException {
-        return HttpHandlerResponse.report(request.login(), "syncs", "");
-    }
-
-    HttpHandlerResponse stages(HttpHandlerRequest request) throws HttpException, JMSException {
-        return HttpHandlerResponse.report(request.login(), "stages", "");
-    }
-
-    HttpHandlerResponse connections(HttpHandlerRequest request) throws HttpException, JMSException {
-        return HttpHandlerResponse.report(request.login(), "connections", "");
-    }
-
     /** Responds with one connection, and its consumers as rows. */
     HttpHandlerResponse connection(HttpHandlerRequest request) throws HttpException, JMSException {
         String id = request.require("connection");
@@ -76,10 +60,6 @@ final class ConsoleBrokerApi {
             });
             return Map.of("connection", connection);
         });
-    }
-
-    HttpHandlerResponse consumers(HttpHandlerRequest request) throws HttpException, JMSException {
-        return HttpHandlerResponse.report(request.login(), "consumers", request.text("destination", ""));
     }
 
     HttpHandlerResponse reload(HttpHandlerRequest request) throws HttpException, JMSException {

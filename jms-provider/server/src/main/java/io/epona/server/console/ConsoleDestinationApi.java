@@ -1,19 +1,19 @@
 package io.epona.server.console;
 
-import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.server.console.DestinationRateTracker.Row;
+import io.epona.server.destination.AdminDestination;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpUserBrokerConnection;
+import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,31 +69,19 @@ final class ConsoleDestinationApi {
     }
 
     HttpHandlerResponse create(HttpHandlerRequest request) throws HttpException, JMSException {
-        DestinationParameter destination = DestinationParameter.of(request);
-        EponaAdmin admin = request.login().admin();
-        if (destination.isTopic()) {
-            admin.createTopic(destination.name());
-        } else {
-            admin.createQueue(destination.name());
-        }
+        AdminDestination destination = destination(request);
+        destination.create(request.login().admin());
         return HttpHandlerResponse.json(Map.of("created", destination.uri()));
     }
 
     HttpHandlerResponse delete(HttpHandlerRequest request) throws HttpException, JMSException {
-        DestinationParameter destination = DestinationParameter.of(request);
+        AdminDestination destination = destination(request);
         boolean isForced = request.flag("force");
-        EponaAdmin admin = request.login().admin();
-        long dropped = destination.isTopic()
-                ? admin.deleteTopic(destination.name(), isForced)
-                : admin.deleteQueue(destination.name(), isForced);
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("deleted", destination.uri());
-        answer.put("droppedMessages", dropped);
-        return HttpHandlerResponse.json(answer);
+        return HttpHandlerResponse.json(destination.delete(request.login().admin(), isForced));
     }
 
     HttpHandlerResponse pause(HttpHandlerRequest request) throws HttpException, JMSException {
-        DestinationParameter destination = DestinationParameter.of(request);
+        AdminDestination destination = destination(request);
         String label = request.text("who", Paused.BOTH.label());
         Paused who = Arrays.stream(Paused.values())
                 .filter(each -> each.label().equals(label))
@@ -101,29 +89,19 @@ final class ConsoleDestinationApi {
                 .orElseThrow(() -> new HttpException(
                         HttpException.BAD_REQUEST, "who must be senders, receivers or both: who=" + label));
         String reason = request.text("reason", "");
-        EponaAdmin admin = request.login().admin();
-        if (destination.isTopic()) {
-            admin.pauseTopic(destination.name(), who, reason);
-        } else {
-            admin.pauseQueue(destination.name(), who, reason);
-        }
+        destination.pause(request.login().admin(), who, reason);
         return HttpHandlerResponse.json(Map.of("paused", destination.uri()));
     }
 
     HttpHandlerResponse resume(HttpHandlerRequest request) throws HttpException, JMSException {
-        DestinationParameter destination = DestinationParameter.of(request);
-        EponaAdmin admin = request.login().admin();
-        if (destination.isTopic()) {
-            admin.resumeTopic(destination.name());
-        } else {
-            admin.resumeQueue(destination.name());
-        }
+        AdminDestination destination = destination(request);
+        destination.resume(request.login().admin());
         return HttpHandlerResponse.json(Map.of("resumed", destination.uri()));
     }
 
     /** An empty value removes the property, so that the broker's configuration applies again. */
     HttpHandlerResponse set(HttpHandlerRequest request) throws HttpException, JMSException {
-        DestinationParameter destination = DestinationParameter.of(request);
+        AdminDestination destination = destination(request);
         String value = request.text("value", "");
         Map<String, String> change = new HashMap<>();
         change.put(request.require("property"), value.isEmpty() ? null : value);
@@ -131,38 +109,19 @@ final class ConsoleDestinationApi {
     }
 
     static HttpHandlerResponse change(
-            HttpHandlerRequest request, DestinationParameter destination, Map<String, String> change)
+            HttpHandlerRequest request, AdminDestination destination, Map<String, String> change)
             throws HttpException, JMSException {
-        EponaAdmin admin = request.login().admin();
-        if (destination.isTopic()) {
-            admin.setTopicProperties(destination.name(), false, change);
-        } else {
-            admin.setQueueProperties(destination.name(), false, change);
-        }
+        destination.setProperties(request.login().admin(), false, change);
         return HttpHandlerResponse.json(Map.of("changed", destination.uri()));
     }
 
-    /** The queue or topic named by a request. */
-    record DestinationParameter(String uri) {
-        private static final String TOPIC = "topic://";
-        private static final String QUEUE = "queue://";
-
-        static DestinationParameter of(HttpHandlerRequest request) throws HttpException {
-            String uri = request.require("destination");
-            if (uri.length() == QUEUE.length() || !uri.startsWith(QUEUE) && !uri.startsWith(TOPIC)) {
-                throw new HttpException(
-                        HttpException.BAD_REQUEST,
-                        "destination must be queue://name or topic://name: destination=" + uri);
-            }
-            return new DestinationParameter(uri);
+    /** Returns the queue or topic that a request names. */
+    static AdminDestination destination(HttpHandlerRequest request) throws HttpException {
+        String uri = request.require("destination");
+        if (!DestinationUriParser.isValid(uri)) {
+            throw new HttpException(
+                    HttpException.BAD_REQUEST, "destination must be queue://name or topic://name: destination=" + uri);
         }
-
-        boolean isTopic() {
-            return uri.startsWith(TOPIC);
-        }
-
-        String name() {
-            return uri.substring(QUEUE.length());
-        }
+        return new AdminDestination(uri);
     }
 }

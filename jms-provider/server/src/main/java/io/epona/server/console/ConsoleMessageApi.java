@@ -11,6 +11,7 @@ import io.epona.server.http.HttpUserBrokerConnection;
 import io.epona.server.message.DeadLetterRedrive;
 import io.epona.server.message.MessageBodyFormat;
 import io.epona.server.message.MessageDisplayFields;
+import io.epona.server.shell.AdminResultFields;
 import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -175,9 +176,6 @@ final class ConsoleMessageApi {
     }
 
     static HttpHandlerResponse handled(String verb, MessagesHandled handled) {
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put(verb, handled.count());
-        answer.put("leftInFlight", handled.leftInFlight());
-        return HttpHandlerResponse.json(answer);
+        return HttpHandlerResponse.json(AdminResultFields.handled(verb, handled));
     }
 }

@@ -1,6 +1,8 @@
 package io.epona.server.console;
 
 import io.epona.server.config.ServerConfiguration;
+import io.epona.server.http.HttpHandlerResponse;
+import io.epona.server.http.HttpRequestHandler;
 import io.epona.server.http.HttpRoute;
 import io.epona.server.http.HttpRouteCategory;
 import java.util.ArrayList;
@@ -40,6 +42,16 @@ public final class ConsoleRoutes {
                         .withRepeatable("set", "unset"));
     }
 
+    /** Responds with all rows of one of the broker's reports. */
+    private static HttpRequestHandler report(String name) {
+        return request -> HttpHandlerResponse.report(request.login(), name, "");
+    }
+
+    /** Like {@link #report}, for a report that the parameter {@code destination} may restrict. */
+    private static HttpRequestHandler reportByDestination(String name) {
+        return request -> HttpHandlerResponse.report(request.login(), name, request.text("destination", ""));
+    }
+
     private static HttpRoute sendRoute() {
         return HttpRoute.post(
                         "/api/messages/send",
@@ -67,14 +79,14 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpRouteCategory.DESTINATIONS));
         routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
         routes.add(HttpRoute.post("/api/cluster/step-down", cluster::stepDown));
-        routes.add(new HttpRoute(GET, "/api/history", broker::history));
-        routes.add(new HttpRoute(GET, "/api/syncs", broker::syncs));
-        routes.add(new HttpRoute(GET, "/api/stages", broker::stages));
+        routes.add(new HttpRoute(GET, "/api/history", reportByDestination("metricsHistory")));
+        routes.add(new HttpRoute(GET, "/api/syncs", report("syncs")));
+        routes.add(new HttpRoute(GET, "/api/stages", report("stages")));
         routes.add(HttpRoute.post("/api/reload", broker::reload));
-        routes.add(new HttpRoute(GET, "/api/connections", broker::connections));
+        routes.add(new HttpRoute(GET, "/api/connections", report("connections")));
         routes.add(new HttpRoute(GET, "/api/connections/details", broker::connection));
         routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
-        routes.add(new HttpRoute(GET, "/api/consumers", broker::consumers));
+        routes.add(new HttpRoute(GET, "/api/consumers", reportByDestination("consumers")));
         routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));
         routes.addAll(subscriptionRoutes(messages));
         routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));
@@ -94,7 +106,7 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/messages/delayed", time::delayed));
         routes.add(HttpRoute.post("/api/messages/reschedule", time::reschedule, "queue", "to", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/cancel", time::cancel, "queue", "selector", "id"));
-        routes.add(new HttpRoute(GET, "/api/schedules", time::schedules));
+        routes.add(new HttpRoute(GET, "/api/schedules", report("schedules")));
         routes.add(HttpRoute.post(
                 "/api/schedules/create", time::createSchedule, "name", "cron", "destination", "zone", "body"));
         routes.add(HttpRoute.post("/api/schedules/delete", time::deleteSchedule, "name"));

@@ -51,10 +51,6 @@ final class ConsoleSchedulingApi {
                         .cancel(ConsoleMessageApi.selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
-    HttpHandlerResponse schedules(HttpHandlerRequest request) throws HttpException, JMSException {
-        return HttpHandlerResponse.report(request.login(), "schedules", "");
-    }
-
     HttpHandlerResponse createSchedule(HttpHandlerRequest request) throws HttpException, JMSException {
         ZoneId zone;
         try {

@@ -1,7 +1,7 @@
 package io.epona.server.console;
 
 import io.epona.protocol.text.QuantityUnit;
-import io.epona.server.console.ConsoleDestinationApi.DestinationParameter;
+import io.epona.server.destination.AdminDestination;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
@@ -26,7 +26,7 @@ final class ConsoleSendApi {
 
     /** Responds once the broker has confirmed the message. */
     HttpHandlerResponse send(HttpHandlerRequest request) throws HttpException, JMSException {
-        DestinationParameter destination = DestinationParameter.of(request);
+        AdminDestination destination = ConsoleDestinationApi.destination(request);
         int priority = request.number("priority", Message.DEFAULT_PRIORITY, MAX_PRIORITY);
         long timeToLiveMs = durationMs(request, "timeToLiveMs");
         long delayMs = durationMs(request, "delayMs");

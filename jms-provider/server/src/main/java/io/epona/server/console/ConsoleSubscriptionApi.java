@@ -6,9 +6,9 @@ import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.server.shell.AdminResultFields;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,9 +72,7 @@ final class ConsoleSubscriptionApi {
         String name = request.require("subscription");
         boolean isForced = request.flag("force");
         DurableSubscriptions subscriptions = request.login().admin().durableSubscriptions();
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("deleted", name);
-        answer.put("droppedMessages", subscriptions.delete(request.text("clientId", ""), name, isForced));
-        return HttpHandlerResponse.json(answer);
+        long dropped = subscriptions.delete(request.text("clientId", ""), name, isForced);
+        return HttpHandlerResponse.json(AdminResultFields.deleted(name, dropped));
     }
 }

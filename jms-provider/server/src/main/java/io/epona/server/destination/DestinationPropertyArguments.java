@@ -1,16 +1,12 @@
 package io.epona.server.destination;
 
-import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUriParser;
-import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Parses and applies destination properties given on the command line. */
+/** Parses destination properties given on the command line. */
 final class DestinationPropertyArguments {
     private DestinationPropertyArguments() {}
 
@@ -29,15 +25,5 @@ final class DestinationPropertyArguments {
             }
         }
         return properties;
-    }
-
-    static void set(EponaAdmin admin, String destination, boolean isToBeCreated, Map<String, String> changes)
-            throws CommandFailedException, JMSException {
-        String name = AdminCommandOptions.requireName(destination);
-        if (DestinationUriParser.isTopic(destination)) {
-            admin.setTopicProperties(name, isToBeCreated, changes);
-        } else {
-            admin.setQueueProperties(name, isToBeCreated, changes);
-        }
     }
 }

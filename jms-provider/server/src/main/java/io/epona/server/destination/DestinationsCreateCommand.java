@@ -4,9 +4,9 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -36,19 +36,17 @@ final class DestinationsCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
+        List<AdminDestination> targets = new ArrayList<>();
         for (String destination : destinations) {
-            AdminCommandOptions.requireName(destination);
+            targets.add(AdminDestination.ofArgument(destination));
         }
         Map<String, String> changes = DestinationPropertyArguments.parse(properties);
         try (EponaAdmin admin = options.connect()) {
-            for (String destination : destinations) {
-                String name = AdminCommandOptions.requireName(destination);
-                if (!changes.isEmpty()) {
-                    DestinationPropertyArguments.set(admin, destination, true, changes);
-                } else if (DestinationUriParser.isTopic(destination)) {
-                    admin.createTopic(name);
+            for (AdminDestination target : targets) {
+                if (changes.isEmpty()) {
+                    target.create(admin);
                 } else {
-                    admin.createQueue(name);
+                    target.setProperties(admin, true, changes);
                 }
             }
         }

@@ -5,7 +5,6 @@ import io.epona.jms.admin.Paused;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -44,17 +43,13 @@ final class DestinationsPauseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String name = AdminCommandOptions.requireName(destination);
+        AdminDestination target = AdminDestination.ofArgument(destination);
         Paused who = Paused.BOTH;
         if (isForSenders != isForReceivers) {
             who = isForSenders ? Paused.SENDERS : Paused.RECEIVERS;
         }
         try (EponaAdmin admin = options.connect()) {
-            if (DestinationUriParser.isTopic(destination)) {
-                admin.pauseTopic(name, who, reason);
-            } else {
-                admin.pauseQueue(name, who, reason);
-            }
+            target.pause(admin, who, reason);
         }
         return CliExitCode.OK;
     }

@@ -4,7 +4,6 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -26,13 +25,9 @@ final class DestinationsResumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String name = AdminCommandOptions.requireName(destination);
+        AdminDestination target = AdminDestination.ofArgument(destination);
         try (EponaAdmin admin = options.connect()) {
-            if (DestinationUriParser.isTopic(destination)) {
-                admin.resumeTopic(name);
-            } else {
-                admin.resumeQueue(name);
-            }
+            target.resume(admin);
         }
         return CliExitCode.OK;
     }

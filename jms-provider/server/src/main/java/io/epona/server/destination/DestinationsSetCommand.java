@@ -44,7 +44,7 @@ final class DestinationsSetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        AdminCommandOptions.requireName(destination);
+        AdminDestination target = AdminDestination.ofArgument(destination);
         Map<String, String> changes = DestinationPropertyArguments.parse(properties);
         for (String key : keys) {
             if (changes.containsKey(key)) {
@@ -57,7 +57,7 @@ final class DestinationsSetCommand implements Callable<Integer> {
                     CliExitCode.USAGE, "nothing to change: key=value or --unset is needed", null);
         }
         try (EponaAdmin admin = options.connect()) {
-            DestinationPropertyArguments.set(admin, destination, false, changes);
+            target.setProperties(admin, false, changes);
         }
         return CliExitCode.OK;
     }

@@ -7,7 +7,6 @@ import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -36,16 +35,15 @@ final class DestinationsStatsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        String name = AdminCommandOptions.requireName(destination);
+        AdminDestination target = AdminDestination.ofArgument(destination);
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
-            boolean isTopic = DestinationUriParser.isTopic(destination);
-            DestinationInfo info = isTopic ? admin.topic(name) : admin.queue(name);
+            DestinationInfo info = target.find(admin);
             if (info == null) {
                 throw new CommandFailedException(
                         CliExitCode.FAILED, "no such destination: destination=" + destination, null);
             }
-            List<SubscriptionInfo> subscriptions = isTopic ? admin.subscriptions(name) : List.of();
+            List<SubscriptionInfo> subscriptions = target.isTopic() ? admin.subscriptions(target.name()) : List.of();
             Map<String, Object> fields = DestinationDisplayFields.of(info);
             addLimits(admin, fields);
             print(out, fields);

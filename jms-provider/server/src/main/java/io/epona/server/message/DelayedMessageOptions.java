@@ -23,7 +23,7 @@ final class DelayedMessageOptions {
             throw new CommandFailedException(
                     CliExitCode.USAGE, "--id, --selector and --all are mutually exclusive", null);
         } else if (id != null) {
-            return "JMSMessageID = '" + id.replace("'", "''") + "'";
+            return "JMSMessageID = " + DeadLetterRedrive.quoted(id);
         } else if (selector.isEmpty() && !isAll) {
             throw new CommandFailedException(CliExitCode.USAGE, "one of --id, --selector or --all is required", null);
         }

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Removes delayed messages. */
 @Command(
@@ -17,8 +15,6 @@ import picocli.CommandLine.Spec;
         description = "Remove delayed messages from a queue, and print the count. Other messages are not affected.",
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class MessagesCancelCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
@@ -34,7 +30,7 @@ final class MessagesCancelCommand implements Callable<Integer> {
         String name = AdminCommandOptions.queueName(queue);
         String selector = selection.selector();
         long limit = selection.limit();
-        return new BulkMessageOperationRunner(spec.commandLine(), options, "cancelled")
-                .run((admin, progress) -> admin.delayed(name).cancel(selector, limit, progress));
+        return BulkMessageOperationRunner.run(
+                options, "cancelled", (admin, progress) -> admin.delayed(name).cancel(selector, limit, progress));
     }
 }

@@ -14,10 +14,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Searches a broker's journal for messages. */
 @Command(
@@ -29,9 +27,6 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
 final class MessagesFindCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
-
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(
             paramLabel = "DESTINATION",
@@ -84,8 +79,7 @@ final class MessagesFindCommand implements Callable<Integer> {
                     .print(admin, options);
             HistorySearchArgument.gapUntil(
                             admin, destination, from, InstantSource.system().instant())
-                    .ifPresent(start -> spec.commandLine()
-                            .getErr()
+                    .ifPresent(start -> options.err()
                             .println("history is incomplete, earlier messages may be missing: destination="
                                     + destination + " completeFrom=" + start));
         }

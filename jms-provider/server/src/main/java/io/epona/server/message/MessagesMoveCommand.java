@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Moves messages. */
 @Command(
@@ -21,8 +19,6 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
 final class MessagesMoveCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Source queue, as queue://name.")
     private String queue;
@@ -41,7 +37,7 @@ final class MessagesMoveCommand implements Callable<Integer> {
         String from = AdminCommandOptions.queueName(queue);
         String to = AdminCommandOptions.queueName(target);
         long limit = selection.limit();
-        return new BulkMessageOperationRunner(spec.commandLine(), options, "moved")
-                .run((admin, progress) -> admin.move(from, to, selection.selector(), limit, progress));
+        return BulkMessageOperationRunner.run(
+                options, "moved", (admin, progress) -> admin.move(from, to, selection.selector(), limit, progress));
     }
 }

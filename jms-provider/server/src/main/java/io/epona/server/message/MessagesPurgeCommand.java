@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Removes messages. */
 @Command(
@@ -20,8 +18,6 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
 final class MessagesPurgeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
@@ -36,7 +32,7 @@ final class MessagesPurgeCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
         long limit = selection.limit();
-        return new BulkMessageOperationRunner(spec.commandLine(), options, "purged")
-                .run((admin, progress) -> admin.purge(name, selection.selector(), limit, progress));
+        return BulkMessageOperationRunner.run(
+                options, "purged", (admin, progress) -> admin.purge(name, selection.selector(), limit, progress));
     }
 }

@@ -8,8 +8,6 @@ import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
-import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.Instant;
@@ -18,10 +16,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Replays messages from a destination's history. */
 @Command(
@@ -34,8 +30,6 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:success", "1:failed; run the same command to resume", "2:usage error"})
 final class MessagesReplayCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "SOURCE", description = "queue://name or topic://name that the messages were sent to")
     private String source;
@@ -77,28 +71,15 @@ final class MessagesReplayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         Replay wanted = parseReplay(InstantSource.system().instant());
-        MessageProgressMeter progress =
-                new MessageProgressMeter(spec.commandLine().getErr(), "replayed");
+
         try (EponaAdmin admin = options.connect()) {
             // Name the replay by the times as typed: a relative time resolves differently on each run.
             NamedReplay named = admin.namedReplay("--from " + from + " --to " + to, wanted);
             long number = replay == null ? begin(named) : replay;
             printNotice("if interrupted, run the same command again to resume (or with --resume " + number + ")");
-            progress.start();
-            long[] shown = new long[1];
-            long count;
-            try {
-                count = named.finish(number, total -> {
-                    progress.add(total - shown[0]);
-                    shown[0] = total;
-                });
-            } finally {
-                progress.finish();
-            }
-            spec.commandLine()
-                    .getOut()
-                    .println(options.isJson() ? JsonWriter.of(Map.of("replayed", count)) : "replayed=" + count);
-            spec.commandLine().getOut().flush();
+            long count = BulkMessageOperationRunner.withProgress(
+                    admin, options.err(), "replayed", (same, progress) -> named.finish(number, progress));
+            options.print(Map.of("replayed", count));
         }
         return CliExitCode.OK;
     }
@@ -115,8 +96,8 @@ final class MessagesReplayCommand implements Callable<Integer> {
     }
 
     private void printNotice(String line) {
-        spec.commandLine().getErr().println(line);
-        spec.commandLine().getErr().flush();
+        options.err().println(line);
+        options.err().flush();
     }
 
     private Replay parseReplay(Instant now) throws CommandFailedException {

@@ -11,10 +11,8 @@ import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Changes the due time of delayed messages. */
 @Command(
@@ -25,8 +23,6 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:success", "1:failed", "2:usage error"})
 final class MessagesRescheduleCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
@@ -50,8 +46,10 @@ final class MessagesRescheduleCommand implements Callable<Integer> {
         String selector = selection.selector();
         long limit = selection.limit();
         Instant due = due();
-        return new BulkMessageOperationRunner(spec.commandLine(), options, "rescheduled")
-                .run((admin, progress) -> admin.delayed(name).reschedule(selector, due, limit, progress));
+        return BulkMessageOperationRunner.run(
+                options,
+                "rescheduled",
+                (admin, progress) -> admin.delayed(name).reschedule(selector, due, limit, progress));
     }
 
     private Instant due() throws CommandFailedException {

@@ -2,9 +2,12 @@ package io.epona.server.shell;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.LogConfigurator.LogLevel;
+import io.epona.server.text.JsonWriter;
+import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Map;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,6 +29,23 @@ public final class AdminCommandOptions {
 
     public boolean isJson() {
         return isJson;
+    }
+
+    /** Returns fields as one line, of JSON or of key=value pairs. */
+    public String format(Map<String, ?> fields) {
+        return isJson ? JsonWriter.of(fields) : KeyValueFormat.of(fields);
+    }
+
+    /** Prints the result of a change. */
+    public void print(Map<String, ?> fields) {
+        PrintWriter out = command.commandLine().getOut();
+        out.println(format(fields));
+        out.flush();
+    }
+
+    /** Standard error, for progress and notices. */
+    public PrintWriter err() {
+        return command.commandLine().getErr();
     }
 
     /** Buffered standard output, for a listing. The caller closes it. */

@@ -2,15 +2,12 @@ package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
+import io.epona.server.shell.AdminResultFields;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.text.JsonWriter;
-import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,10 +35,8 @@ final class SubscriptionsDeleteCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("deleted", key.name());
-            fields.put("droppedMessages", admin.durableSubscriptions().delete(key.clientId(), key.name(), isForced));
-            out.println(options.isJson() ? JsonWriter.of(fields) : KeyValueFormat.of(fields));
+            long dropped = admin.durableSubscriptions().delete(key.clientId(), key.name(), isForced);
+            out.println(options.format(AdminResultFields.deleted(key.name(), dropped)));
         }
         return CliExitCode.OK;
     }

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Removes messages from a durable subscription. */
 @Command(
@@ -21,8 +19,6 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:success", "1:failed, or no such subscription", "2:usage error"})
 final class SubscriptionsPurgeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private SubscriptionKeyArguments key;
@@ -36,8 +32,10 @@ final class SubscriptionsPurgeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         long limit = selection.limit();
-        return new BulkMessageOperationRunner(spec.commandLine(), options, "purged")
-                .run((admin, progress) -> admin.durableSubscriptions()
+        return BulkMessageOperationRunner.run(
+                options,
+                "purged",
+                (admin, progress) -> admin.durableSubscriptions()
                         .purge(key.clientId(), key.name(), selection.selector(), limit, progress));
     }
 }
