@@ -77,6 +77,7 @@ public final class AeronAgreement implements Agreement {
     /** Null until the node joins, and during a resync. */
     private volatile ClusterMembershipRunner membership;
 
+    private volatile Supplier<String> reloadErrors = () -> "";
     private volatile boolean isClosed;
 
     /** @throws IllegalStateException if this JVM lacks the flags that Aeron needs */
@@ -198,6 +199,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
+    public void reportReloadErrors(Supplier<String> check) {
+        reloadErrors = check;
+    }
+
+    @Override
     public EpochClock clock() {
         return clock;
     }
@@ -287,6 +293,11 @@ public final class AeronAgreement implements Agreement {
         public ResyncPinnedFiles pin() throws IOException {
             ClusterMembershipRunner current = membership;
             return current == null ? admission.pinOrigin() : current.pin();
+        }
+
+        @Override
+        public String checkFiles() {
+            return reloadErrors.get();
         }
 
         @Override

@@ -45,14 +45,14 @@ final class NodeDiskSpaceMonitor {
     }
 
     /** A full disk has room again with twice the reserve. */
-    ClusterNodeHealth measure(Map<String, Integer> commonSettings) {
+    ClusterNodeHealth measure(Map<String, Integer> commonSettings, String reloadError) {
         usable = directory.usableSpace();
         isFull = usable < (isFull ? 2 * reserve : reserve);
         if (isSuspended && !isFull) {
             isSuspended = false;
             LOGGER.warn("disk has room again, node rejoins: usable={}", usable);
         }
-        return new ClusterNodeHealth(isFull, usable, commonSettings);
+        return new ClusterNodeHealth(isFull, usable, commonSettings, reloadError);
     }
 
     boolean isSuspended() {

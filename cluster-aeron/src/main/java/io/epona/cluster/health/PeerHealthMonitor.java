@@ -52,6 +52,9 @@ public final class PeerHealthMonitor implements AutoCloseable {
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
         Optional<ClusterView> view();
+
+        /** Returns its {@link ClusterView.Member#reloadError}. May block. */
+        String checkFiles();
     }
 
     /** @param commonSettings for each key that must be the same on all nodes, a hash of its value */
@@ -108,7 +111,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     }
 
     private void round() throws IOException {
-        health = disk.measure(commonSettings.get());
+        health = disk.measure(commonSettings.get(), node.checkFiles());
         alarm = directory.alarm();
         Optional<ClusterMembershipRunner> current = node.membership();
         LastCommittedJournalBatch head =

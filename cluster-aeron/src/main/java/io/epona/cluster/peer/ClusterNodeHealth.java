@@ -12,20 +12,28 @@ import java.util.Map;
  * @param isFull whether its disk has no room for more messages
  * @param usableSpace of that disk, in bytes
  * @param settings a hash of each setting that must be equal on all nodes, by key
+ * @param reloadError why it cannot load a changed file, or an empty string
  */
-public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, Integer> settings) {
+public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, Integer> settings, String reloadError) {
     /** For a node that reports no health; it is assumed to be healthy. */
-    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, Map.of());
+    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, Map.of(), "");
 
     /** Distinguishes this response from an earlier release's, which starts with a node number. */
     private static final int MARK = 0x4845414C;
+
+    /** Earlier releases read no further field, so the error is sent as the key of a setting. They log it as a difference. */
+    private static final String RELOAD_ERROR = "reloadError: ";
 
     void write(DataOutput out) throws IOException {
         out.writeInt(MARK);
         out.writeBoolean(isFull);
         out.writeLong(usableSpace);
-        out.writeInt(settings.size());
-        for (Map.Entry<String, Integer> setting : settings.entrySet()) {
+        Map<String, Integer> sent = new LinkedHashMap<>(settings);
+        if (!reloadError.isEmpty()) {
+            sent.put(RELOAD_ERROR + reloadError, 1);
+        }
+        out.writeInt(sent.size());
+        for (Map.Entry<String, Integer> setting : sent.entrySet()) {
             out.writeUTF(setting.getKey());
             out.writeInt(setting.getValue());
         }
@@ -38,9 +46,16 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
         boolean isFull = in.readBoolean();
         long usableSpace = in.readLong();
         Map<String, Integer> settings = new LinkedHashMap<>();
+        String reloadError = "";
         for (int left = in.readInt(); left > 0; left--) {
-            settings.put(in.readUTF(), in.readInt());
+            String key = in.readUTF();
+            int hash = in.readInt();
+            if (key.startsWith(RELOAD_ERROR)) {
+                reloadError = key.substring(RELOAD_ERROR.length());
+            } else {
+                settings.put(key, hash);
+            }
         }
-        return new ClusterNodeHealth(isFull, usableSpace, settings);
+        return new ClusterNodeHealth(isFull, usableSpace, settings, reloadError);
     }
 }

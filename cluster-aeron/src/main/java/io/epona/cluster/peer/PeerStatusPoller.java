@@ -211,7 +211,8 @@ public final class PeerStatusPoller implements AutoCloseable {
         NodeStatusReport report = contact.report();
         if (report == null) {
             Role role = isSelf ? Role.STARTING : Role.UNREACHABLE;
-            return new ClusterView.Member(node, address, role, -1, 0, silentMs, 0, 0, isEncrypted, "", lagMs, Map.of());
+            return new ClusterView.Member(
+                    node, address, role, -1, 0, silentMs, 0, 0, isEncrypted, "", lagMs, Map.of(), "");
         }
         Role role = contact.isCurrent() ? report.role() : Role.UNREACHABLE;
         long term = report.state().term();
@@ -234,7 +235,8 @@ public final class PeerStatusPoller implements AutoCloseable {
                 isEncrypted,
                 report.alarm(),
                 lagMs,
-                report.replication().echoAgesMs());
+                report.replication().echoAgesMs(),
+                contact.isCurrent() ? report.health().reloadError() : "");
     }
 
     @Override

@@ -22,8 +22,8 @@ class ClockOffsetMonitorTest {
                 0,
                 1,
                 IntStream.range(0, roles.length)
-                        .mapToObj(node ->
-                                new ClusterView.Member(node, "", roles[node], 1, 0, 0, 0, 0, false, "", 0, Map.of()))
+                        .mapToObj(node -> new ClusterView.Member(
+                                node, "", roles[node], 1, 0, 0, 0, 0, false, "", 0, Map.of(), ""))
                         .toList(),
                 new ClusterView.Counters(0, 0, 0, 0, 0),
                 offsetsMs);

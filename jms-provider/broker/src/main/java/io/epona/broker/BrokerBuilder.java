@@ -363,15 +363,20 @@ public final class BrokerBuilder {
 
     /**
      * Adds a check of a file that the application reloads. The broker runs it every second, outside its event loop, and
-     * shows a result other than an empty string as a failed reload in {@code epona status}. It must not throw.
+     * shows a result other than an empty string as a failed reload in {@code epona status}. It must be thread-safe, and not throw.
      */
     public BrokerBuilder reloadCheck(Supplier<String> check) {
         reloadChecks.add(check);
         return this;
     }
 
-    List<Supplier<String>> reloadChecks() {
-        return List.copyOf(reloadChecks);
+    /** @param context of the broker's certificate; null for none */
+    List<Supplier<String>> reloadChecks(ReloadingSslContext context) {
+        List<Supplier<String>> checks = new ArrayList<>(reloadChecks);
+        if (context != null) {
+            checks.add(context::reloadError);
+        }
+        return checks;
     }
 
     Optional<ServerTls> tls() {

@@ -6,9 +6,12 @@ import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.replica.Place;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.tls.TlsException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One node of a replicated cluster. The nodes replicate the journal, the leader serves clients, and a follower takes
@@ -21,7 +24,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private final BrokerBuilder settings;
     private final LeaderFollowerStateMachine replica;
-    private final FollowerAccessControl users;
+    private final FollowerAccessControl users = new FollowerAccessControl();
     private final Consumer<EponaBroker> onServing;
     private final CountDownLatch end = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "epona-node");
@@ -31,13 +34,13 @@ public final class BrokerNode implements AutoCloseable {
 
     private BrokerNode(BrokerBuilder settings, LeaderFollowerStateMachine replica, Consumer<EponaBroker> onServing) {
         this.replica = replica;
-        this.users = new FollowerAccessControl(settings);
         this.settings = settings.replica(replica, users);
         this.onServing = onServing;
     }
 
     /**
-     * Starts a node, which is a follower until it is elected.
+     * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, it has
+     * {@linkplain #failure failed} on return.
      *
      * @param settings the same on all nodes, except for directory and address
      * @param agreement the consensus module; closed together with this node
@@ -46,14 +49,28 @@ public final class BrokerNode implements AutoCloseable {
     public static BrokerNode start(BrokerBuilder settings, Agreement agreement, Consumer<EponaBroker> onServing) {
         BrokerNode node =
                 new BrokerNode(settings, new LeaderFollowerStateMachine(agreement, settings.scrubRate()), onServing);
+        node.openFiles();
         node.thread.start();
         return node;
+    }
+
+    /** On the caller's thread, so that it finds the failure before it announces the node. */
+    private void openFiles() {
+        try {
+            List<Supplier<String>> checks = settings.reloadChecks(settings.tlsContext());
+            users.start(settings);
+            replica.consensus()
+                    .reportReloadErrors(() -> ReloadErrorMonitor.join(
+                            users.error(), checks.stream().map(Supplier::get).toList()));
+        } catch (TlsException | IllegalArgumentException e) {
+            fail(new BrokerStartException(BrokerStartException.Reason.INVALID_SETTING, e.getMessage(), e));
+        }
     }
 
     private void run() {
         warmUp();
         try {
-            while (serve()) {
+            while (failure == null && serve()) {
                 LOGGER.info("node is a follower again");
             }
         } catch (BrokerStartException | RuntimeException | InterruptedException e) {

@@ -99,7 +99,7 @@ public final class EponaBroker implements AutoCloseable {
         rejectNodeDirectory();
         rejectUnrestoredDirectory();
         ReloadingSslContext tls = tlsContext();
-        reloadErrors.start(settings.reloadChecks(), tls);
+        reloadErrors.start(settings.reloadChecks(tls));
         if (settings.isDurable() && settings.durability() == Durability.MEMORY) {
             LOGGER.warn(
                     "confirmations do not wait for the disk, a crash can lose confirmed messages: directory={} durability={}",
@@ -213,25 +213,10 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
-        Optional<Path> file = settings.users();
-        if (file.isEmpty()) {
-            if (settings.anonymous().equals(Optional.of(false))) {
-                throw new BrokerStartException(
-                        Reason.INVALID_SETTING, "no client could connect: anonymous=false and no users file");
-            } else if (settings.rights().isPresent()) {
-                throw new BrokerStartException(
-                        Reason.INVALID_SETTING,
-                        "a permissions file requires a users file: rights="
-                                + settings.rights().get());
-            }
-            return null;
-        }
         try {
-            UserAndPermissionFiles files = new UserAndPermissionFiles(
-                    file.get(),
-                    settings.rights().orElse(null),
-                    settings.anonymous().orElse(false));
-            return new UsersAndPermissionsReloader(files, settings::nodeUsers, transport);
+            return UserAndPermissionFiles.of(settings)
+                    .map(files -> new UsersAndPermissionsReloader(files, settings::nodeUsers, transport))
+                    .orElse(null);
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
         }

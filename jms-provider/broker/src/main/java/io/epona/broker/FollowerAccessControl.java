@@ -2,7 +2,6 @@ package io.epona.broker;
 
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -24,20 +23,27 @@ final class FollowerAccessControl implements AutoCloseable {
     /** Null until the files have been valid once. */
     private volatile Users users;
 
+    /** Null if there is no users file. */
+    private UserAndPermissionFiles files;
+
+    /** What the files held at the last read; null if they were invalid. */
+    private Users latest;
+
+    private String error = "";
     private List<Object> readStamp;
     private List<Object> seenStamp;
 
-    FollowerAccessControl(BrokerBuilder settings) {
-        Optional<Path> file = settings.users();
-        if (file.isEmpty()) {
+    /** @throws IllegalArgumentException if the settings or the files are invalid */
+    synchronized void start(BrokerBuilder settings) {
+        files = UserAndPermissionFiles.of(settings).orElse(null);
+        if (files == null) {
             users = Users.none();
             return;
         }
-        UserAndPermissionFiles files = new UserAndPermissionFiles(
-                file.get(), settings.rights().orElse(null), settings.anonymous().orElse(false));
-        read(files);
+        readStamp = files.stamp();
+        users = files.read(Users.none());
         thread.scheduleWithFixedDelay(
-                () -> poll(files),
+                this::poll,
                 UsersAndPermissionsReloader.POLL_MS,
                 UsersAndPermissionsReloader.POLL_MS,
                 TimeUnit.MILLISECONDS);
@@ -48,21 +54,35 @@ final class FollowerAccessControl implements AutoCloseable {
         return Optional.ofNullable(users);
     }
 
-    private void poll(UserAndPermissionFiles files) {
-        List<Object> stamp = files.stamp();
-        boolean isSettled = stamp.equals(seenStamp);
-        seenStamp = stamp;
-        if (isSettled && !stamp.equals(readStamp)) {
-            read(files);
+    /** Reads changed files, and so may block. Returns why they are invalid now, or an empty string. */
+    synchronized String error() {
+        if (files != null) {
+            readIfChanged();
         }
+        return error;
     }
 
-    private void read(UserAndPermissionFiles files) {
-        readStamp = files.stamp();
+    private synchronized void poll() {
+        readIfChanged();
+        if (latest != null && readStamp.equals(seenStamp)) {
+            users = latest;
+        }
+        seenStamp = readStamp;
+    }
+
+    private void readIfChanged() {
+        List<Object> stamp = files.stamp();
+        if (stamp.equals(readStamp)) {
+            return;
+        }
+        readStamp = stamp;
         try {
-            users = files.read();
+            latest = files.read(users);
+            error = "";
         } catch (IllegalArgumentException e) {
-            LOGGER.warn("node ignores invalid users or permissions: {}", e.getMessage());
+            latest = null;
+            error = e.getMessage();
+            LOGGER.warn("node ignores invalid users or permissions, and may not start again: {}", error);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.epona.broker;
 
-import io.epona.protocol.tls.ReloadingSslContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,15 +23,8 @@ final class ReloadErrorMonitor implements AutoCloseable {
     });
     private volatile List<String> polled = List.of();
 
-    /**
-     * @param others each returns an error, or an empty string
-     * @param tls null for none
-     */
-    void start(List<Supplier<String>> others, ReloadingSslContext tls) {
-        List<Supplier<String>> checks = new ArrayList<>(others);
-        if (tls != null) {
-            checks.add(tls::reloadError);
-        }
+    /** @param checks each returns an error, or an empty string */
+    void start(List<Supplier<String>> checks) {
         if (!checks.isEmpty()) {
             thread.scheduleWithFixedDelay(
                     () -> polled = checks.stream().map(Supplier::get).toList(),
@@ -45,7 +36,12 @@ final class ReloadErrorMonitor implements AutoCloseable {
 
     /** Returns all errors in one line, or an empty string. Never blocks. */
     String errors(String usersError) {
-        String all = Stream.concat(Stream.of(usersError), polled.stream())
+        return join(usersError, polled);
+    }
+
+    /** Returns those that are not empty in one line. */
+    static String join(String usersError, List<String> otherErrors) {
+        String all = Stream.concat(Stream.of(usersError), otherErrors.stream())
                 .filter(error -> !error.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("; "));

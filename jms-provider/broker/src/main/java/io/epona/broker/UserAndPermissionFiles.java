@@ -6,12 +6,14 @@ import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
 import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
+import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -22,6 +24,23 @@ import java.util.stream.Collectors;
  */
 record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowed) {
     private static final AsyncLogger LOGGER = AsyncLogger.of(UserAndPermissionFiles.class);
+
+    /**
+     * Empty if the broker has no users file.
+     *
+     * @throws IllegalArgumentException if other settings need one
+     */
+    static Optional<UserAndPermissionFiles> of(BrokerBuilder settings) {
+        Path rights = settings.rights().orElse(null);
+        if (settings.users().isEmpty() && settings.anonymous().equals(Optional.of(false))) {
+            throw new IllegalArgumentException("no client could connect: anonymous=false and no users file");
+        } else if (settings.users().isEmpty() && rights != null) {
+            throw new IllegalArgumentException("a permissions file requires a users file: rights=" + rights);
+        }
+        return settings.users()
+                .map(users -> new UserAndPermissionFiles(
+                        users, rights, settings.anonymous().orElse(false)));
+    }
 
     /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */
     List<Object> stamp() {
@@ -41,23 +60,39 @@ record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowe
         return stamp;
     }
 
-    /** @throws IllegalArgumentException if a file is unreadable or invalid; the message names the file and line */
-    Users read() {
+    /**
+     * @param former what is in force; {@link Users#none} at startup
+     * @throws IllegalArgumentException if a file is unreadable, invalid or truncated; the message names the file and line
+     */
+    Users read(Users former) {
         try {
             List<User> all = UsersFile.read(users);
+            if (all.isEmpty()) {
+                rejectTruncation(users, !former.all().isEmpty());
+                LOGGER.warn("users file has no users, so nobody can log in: file={}", users);
+            }
             if (UsersFile.isReadableByOthers(users)) {
                 LOGGER.warn("users file is world-readable, which allows password guessing: file={}", users);
             }
-            return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all));
+            return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all, former));
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "users file cannot be read: file=" + users + " cause=" + FileErrors.describe(e), e);
         }
     }
 
-    private PermissionRules rightsOf(List<User> all) {
+    /** A blank file is what a failed copy, a redirection or a full disk leaves, and would lock all clients out. */
+    private static void rejectTruncation(Path file, boolean hadEntries) throws IOException {
+        if (hadEntries && TextLineReader.all(file).stream().allMatch(String::isBlank)) {
+            throw new IllegalArgumentException(
+                    "file has become empty; if that is intended, put a # comment line into it: file=" + file);
+        }
+    }
+
+    private PermissionRules rightsOf(List<User> all, Users former) {
         try {
             PermissionRules read = PermissionRules.read(rights);
+            rejectTruncation(rights, former.hasRules());
             Set<String> roles =
                     all.stream().flatMap(user -> user.roles().stream()).collect(Collectors.toSet());
             read.unknownRoles(roles)

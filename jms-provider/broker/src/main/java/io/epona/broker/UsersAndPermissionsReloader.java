@@ -64,7 +64,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
         this.loop = loop;
         readStamp = files.stamp();
         try {
-            users = files.read();
+            users = files.read(lastValid.get().orElseGet(Users::none));
         } catch (IllegalArgumentException e) {
             users = lastValid.get().orElseThrow(() -> e);
             error = e.getMessage();
@@ -127,7 +127,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
         readStamp = files.stamp();
         String problem;
         try {
-            apply(files.read(), trigger);
+            apply(files.read(lastValid.get().orElse(users)), trigger);
             LOGGER.info("users and permissions reloaded: users={} rights={}", files.users(), files.rights());
             return null;
         } catch (IllegalArgumentException e) {

@@ -27,6 +27,7 @@ final class ClusterReport implements Report {
             "lagMs",
             "echoAgesMs",
             "clockOffsetMs",
+            "reloadError",
             "reportedBy",
             "clusterId",
             "elections",
@@ -79,6 +80,7 @@ final class ClusterReport implements Report {
                         .map(age -> age.getKey() + "=" + age.getValue())
                         .collect(Collectors.joining(",")),
                 view.clockOffsetMs(member),
+                member.reloadError(),
                 (long) view.node(),
                 view.clusterId(),
                 counters.elections(),

@@ -3,6 +3,7 @@ package io.epona.broker.replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -47,6 +48,15 @@ public interface Agreement extends AutoCloseable {
     /** The wall clocks of the other members, as far as they are known. Any thread; never blocks. */
     default PeerClocks peerClocks() {
         return PeerClocks.NONE;
+    }
+
+    /**
+     * Sets the source of this node's {@link ClusterView.Member#reloadError}, before the first {@link #admit}.
+     *
+     * @param check reads files, and so may block
+     */
+    default void reportReloadErrors(Supplier<String> check) {
+        // An implementation without a view has nowhere to report them.
     }
 
     /** The reason to reject new messages while deliveries continue, or an empty string. Any thread. */

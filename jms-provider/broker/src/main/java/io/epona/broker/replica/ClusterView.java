@@ -63,6 +63,7 @@ public record ClusterView(
      *     leader, since a quorum had; 0 if that is not known
      * @param echoAgesMs for each member that it probes, the time since that one answered a full-size datagram, as of its last
      *     response
+     * @param reloadError why it cannot load a changed file, and so may not start again; empty if it can, or is unreachable
      */
     public record Member(
             int node,
@@ -76,7 +77,8 @@ public record ClusterView(
             boolean isEncrypted,
             String alarm,
             long lagMs,
-            Map<Integer, Long> echoAgesMs) {
+            Map<Integer, Long> echoAgesMs,
+            String reloadError) {
         /** Also true of a leader whose log no quorum replicates, although it keeps its role. */
         public boolean isLagging() {
             return lagMs > MAX_LAG_MS;
@@ -148,6 +150,11 @@ public record ClusterView(
     /** Whether the other members are a quorum without this one. */
     public boolean canStop(int number) {
         return remainingWithout(number) >= quorum();
+    }
+
+    /** Whether this member {@linkplain #canStop can stop}, and its files let it start again. */
+    public boolean canRestart(int number) {
+        return canStop(number) && members.get(number).reloadError().isEmpty();
     }
 
     /**

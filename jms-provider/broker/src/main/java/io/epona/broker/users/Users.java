@@ -98,6 +98,11 @@ public final class Users {
         return byName.keySet();
     }
 
+    /** Whether there is a permissions file with at least one rule. */
+    public boolean hasRules() {
+        return !rules().isEmpty();
+    }
+
     /** Returns the rules in evaluation order. */
     List<PermissionRule> rules() {
         return rights == null ? List.of() : rights.rules();

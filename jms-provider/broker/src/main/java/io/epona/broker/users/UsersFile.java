@@ -105,7 +105,8 @@ public final class UsersFile {
                 return null;
             }
             lines.remove(index);
-            return encode(lines);
+            // A broker does not reload a blank file.
+            return encode(lines.stream().allMatch(String::isBlank) ? List.of(HEADER) : lines);
         });
     }
 

@@ -17,7 +17,7 @@ class ClusterViewTest {
     private static final long SILENT_MS = 400;
 
     private static Member member(int node, Role role, Map<Integer, Long> echoAgesMs) {
-        return new Member(node, "host" + node, role, 1, 0, SILENT_MS, 0, 0, false, "", LAG_MS, echoAgesMs);
+        return new Member(node, "host" + node, role, 1, 0, SILENT_MS, 0, 0, false, "", LAG_MS, echoAgesMs, "");
     }
 
     /** Node 0 leads, and all others but node 1 are followers without a problem. */

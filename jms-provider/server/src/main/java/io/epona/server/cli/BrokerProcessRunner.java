@@ -105,9 +105,11 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         if (isUntilStdinEnds) {
             stop.armForEndOf(System.in);
         }
-        out.println("Epona " + BuildVersion.text() + " node " + configuration.text(ConfigKey.CLUSTER_NODE) + " of "
-                + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
-        out.flush();
+        if (node.failure().isEmpty()) {
+            out.println("Epona " + BuildVersion.text() + " node " + configuration.text(ConfigKey.CLUSTER_NODE) + " of "
+                    + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
+            out.flush();
+        }
         node.awaitEnd();
         signals.release();
         return stop.report();

@@ -37,7 +37,7 @@ record BrokerShutdown(Runnable close, Supplier<Optional<Throwable>> failure, Pri
         if (cause.isPresent()) {
             err.println("epona: broker failed and has stopped: " + CommandErrorReporter.rootCause(cause.get()));
             err.flush();
-            // A cluster node checks its users and TLS files on its own thread, after the process has started.
+            // A cluster node reports invalid users and TLS files as its failure, and does not throw.
             boolean isMisconfigured = cause.get() instanceof BrokerStartException refused
                     && refused.reason() == BrokerStartException.Reason.INVALID_SETTING;
             return isMisconfigured ? CliExitCode.START_REFUSED : CliExitCode.FAILED;

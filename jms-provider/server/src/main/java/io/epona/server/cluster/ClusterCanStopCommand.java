@@ -21,21 +21,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Checks whether the cluster keeps its quorum without a node. */
+/** Checks whether the cluster keeps its quorum without a node, and whether that node could start again. */
 @Command(
         name = "can-stop",
         sortOptions = false,
-        description = "Check with the leader whether the cluster keeps its quorum if a node stops now.",
+        description =
+                "Check with the leader whether the cluster keeps its quorum if a node stops now, and the node could start again.",
         versionProvider = CliVersionProvider.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the node can stop",
             "1:no leader responds",
             "2:usage error, or no such node",
-            "4:the cluster would lose its quorum"
+            "4:the cluster would lose its quorum, or the node has an invalid file"
         })
 final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A node checks its files twice a second, and the leader polls it as often. */
+    private static final long FILE_REPORT_DELAY_MS = 1_200;
 
     @Parameters(paramLabel = "NODE", description = "Node number, as in cluster.node.")
     private int node;
@@ -55,7 +59,7 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
         try (EponaAdmin admin = options.connect()) {
             view = readFreshView(admin);
         }
-        boolean canStop = view.canStop(node);
+        boolean canStop = view.canRestart(node);
         long remaining = view.remainingWithout(node);
         try (PrintWriter out = options.output()) {
             if (options.isJson()) {
@@ -64,19 +68,26 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
                 fields.put("canStop", canStop);
                 fields.put("remaining", remaining);
                 fields.put("quorum", (long) view.quorum());
+                fields.put("reloadError", view.members().get(node).reloadError());
                 out.println(JsonWriter.of(fields));
             } else {
-                out.println("node " + node + (canStop ? " can stop" : " cannot stop without losing the quorum")
-                        + ": remaining=" + remaining + " quorum=" + view.quorum());
+                out.println("node " + node + verdict(view) + ": remaining=" + remaining + " quorum=" + view.quorum());
                 ClusterHealthFindings.in(view).forEach(finding -> out.println(finding.line()));
             }
         }
         return canStop ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
+    private String verdict(ClusterView view) {
+        if (!view.canStop(node)) {
+            return " cannot stop without losing the quorum";
+        }
+        return view.canRestart(node) ? " can stop" : " cannot stop, because it may not start again";
+    }
+
     /**
      * A follower or a link that has just failed still counts for a few seconds. So this waits until each has either worked since the
-     * command began, or counts no more.
+     * command began, or counts no more, and until a file that was changed just before has been reported.
      */
     private ClusterView readFreshView(EponaAdmin admin) throws CommandFailedException, JMSException {
         ClusterView view = ClusterStatusQuery.read(admin);
@@ -89,7 +100,7 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
         }
         long startNs = System.nanoTime();
         long elapsedMs = 0;
-        while (view.canStop(node) && !view.isFreshWithout(node, elapsedMs)) {
+        while (view.canRestart(node) && (elapsedMs < FILE_REPORT_DELAY_MS || !view.isFreshWithout(node, elapsedMs))) {
             LockSupport.parkNanos(POLL_INTERVAL_NS);
             elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             view = ClusterStatusQuery.read(admin);

@@ -11,6 +11,7 @@ import io.epona.cluster.net.InterNodeTls;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
@@ -67,6 +68,12 @@ public final class ClusterNodeConfigurer {
                 configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS),
                 network(configuration));
         AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
+        // A pipe, such as standard input, cannot be read again.
+        configuration
+                .file()
+                .filter(Files::isRegularFile)
+                .map(ConfigFileCheck::new)
+                .ifPresent(settings::reloadCheck);
         return BrokerNode.start(settings.reloadCheck(agreement::reloadError), agreement, onServing);
     }
 

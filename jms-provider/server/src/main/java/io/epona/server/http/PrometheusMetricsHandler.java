@@ -60,8 +60,8 @@ final class PrometheusMetricsHandler implements HttpRequestHandler {
                 throw e;
             }
             return isAuthenticating
-                    ? PrometheusCollector.of(request.cluster())
-                    : local.view().map(PrometheusCollector::of).orElse(List.of());
+                    ? PrometheusCollector.ofStandby(request.cluster())
+                    : local.view().map(PrometheusCollector::ofStandby).orElse(List.of());
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class ClusterHealthFindings {
     private ClusterHealthFindings() {}
 
-    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, then wrong clocks. */
+    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files, then wrong clocks. */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
         for (Member member : view.members()) {
@@ -37,9 +37,23 @@ public final class ClusterHealthFindings {
         view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
         findings.addAll(ofLinks(view));
         view.members().stream()
+                .filter(member -> !member.reloadError().isEmpty())
+                .forEach(member -> findings.add(failedReload(member)));
+        view.members().stream()
                 .filter(member -> member.role() != ClusterView.Role.UNREACHABLE && view.isClockWrong(member))
                 .forEach(member -> findings.add(wrongClock(member, view.clockOffsetMs(member))));
         return findings;
+    }
+
+    private static HealthFinding failedReload(Member member) {
+        String state = "cannot load a changed file, and may not start again";
+        String remedy = "correct the file before that node stops";
+        return new HealthFinding(
+                subject(member),
+                state + ": " + member.reloadError(),
+                remedy,
+                "Node " + member.node() + " " + state + ". " + FindingPhrases.sentence(remedy) + " The error was: "
+                        + member.reloadError());
     }
 
     private static HealthFinding wrongClock(Member member, long offsetMs) {

@@ -61,12 +61,13 @@ public final class ClusterReportReader {
                 (int) number(row, "effectsVersion"),
                 is(row, "encrypted"),
                 row.get("alarm").toString(),
-                // Earlier releases lack these two columns.
+                // Earlier releases lack these three columns.
                 (Long) row.getOrDefault("lagMs", 0L),
                 Arrays.stream(row.getOrDefault("echoAgesMs", "").toString().split(","))
                         .filter(age -> !age.isEmpty())
                         .map(age -> age.split("="))
-                        .collect(Collectors.toMap(age -> Integer.valueOf(age[0]), age -> Long.valueOf(age[1]))));
+                        .collect(Collectors.toMap(age -> Integer.valueOf(age[0]), age -> Long.valueOf(age[1]))),
+                row.getOrDefault("reloadError", "").toString());
     }
 
     /** A role that a later release has added must not count towards the quorum. */

@@ -60,9 +60,10 @@ public final class ClusterStatusJsonFields {
         fields.put("silentMs", member.silentMs());
         fields.put("clockOffsetMs", view.clockOffsetMs(member));
         fields.put("healthy", member.role().isHealthy());
-        fields.put("canStop", view.canStop(member.node()));
+        fields.put("canStop", view.canRestart(member.node()));
         fields.put("encrypted", member.isEncrypted());
         fields.put("alarm", member.alarm());
+        fields.put("reloadError", member.reloadError());
         return fields;
     }
 

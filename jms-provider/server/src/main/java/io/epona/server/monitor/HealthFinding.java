@@ -57,6 +57,12 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
     public static List<HealthFinding> in(BrokerStatusSnapshot view) {
         List<HealthFinding> findings = new ArrayList<>();
         view.cluster().map(ClusterHealthFindings::in).ifPresent(findings::addAll);
+        // A leader's failed reload is among the findings of its cluster.
+        if (view.cluster()
+                .filter(cluster -> !cluster.self().reloadError().isEmpty())
+                .isEmpty()) {
+            addReload(view.status(), findings);
+        }
         addBroker(view.status(), findings);
         view.slowConsumers().stream()
                 .collect(Collectors.groupingBy(
@@ -105,7 +111,7 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
                             + ". Consume non-persistent messages, or raise limits.memory."));
         }
         addBudgets(status, findings);
-        addSecurity(status, findings);
+        addPermissions(status, findings);
         long branchMs = number(status, "oldestPreparedMs");
         if (branchMs > OLD_BRANCH_MS) {
             findings.add(new HealthFinding(
@@ -117,7 +123,7 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
         }
     }
 
-    private static void addSecurity(Map<String, Object> status, List<HealthFinding> findings) {
+    private static void addReload(Map<String, Object> status, List<HealthFinding> findings) {
         Object reloadError = status.getOrDefault("reloadError", "");
         if (!reloadError.equals("")) {
             findings.add(new HealthFinding(
@@ -127,6 +133,9 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
                     "The last reload has failed, so the previous files stay in force. Correct the file before the next restart"
                             + " or failover. The error was: " + reloadError));
         }
+    }
+
+    private static void addPermissions(Map<String, Object> status, List<HealthFinding> findings) {
         Object denial = status.getOrDefault("suspectDenyRule", "");
         if (!denial.equals("")) {
             findings.add(new HealthFinding(

@@ -71,6 +71,16 @@ public final class PrometheusCollector {
         return snapshots;
     }
 
+    /** The metrics of a node that has no broker at present. */
+    public static List<MetricSnapshot> ofStandby(ClusterView view) {
+        List<MetricSnapshot> snapshots = new ArrayList<>(of(view));
+        snapshots.add(snapshot(
+                PrometheusMetric.RELOAD_FAILED,
+                List.of(ClusterStatusJsonFields.of(view, view.self())),
+                List.of(Labels.EMPTY)));
+        return snapshots;
+    }
+
     /** The metrics that every node of a cluster has, with or without a broker. */
     public static List<MetricSnapshot> of(ClusterView view) {
         Member self = view.self();

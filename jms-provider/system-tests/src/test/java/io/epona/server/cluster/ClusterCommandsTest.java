@@ -18,6 +18,7 @@ import io.epona.server.monitor.ClusterReportReader;
 import jakarta.jms.JMSException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,27 @@ class ClusterCommandsTest {
                     "! node 1 cannot exchange full-size datagrams with node 2");
             assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
             assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
+        }
+    }
+
+    @Test
+    void shouldReportAFollowersInvalidUsersFileAndNotLetItStop() throws Exception {
+        Path users = directory.resolve("users");
+        HttpBrokerFixture.addUser(users, "ops", "admin");
+        String valid = Files.readString(users);
+        String as = " --user ops --password-file "
+                + Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, users)) {
+            Files.writeString(users, "half a\n", StandardOpenOption.APPEND);
+
+            String finding = "! node 1 cannot load a changed file, and may not start again: invalid users file";
+            assertRun(cluster(nodes.uri(), "can-stop 1" + as), 4, "node 1 cannot stop, because it may not", finding);
+            assertRun(CliRun.run("", ("status --url " + nodes.uri() + as).split(" ")), 4, finding);
+            assertTrue(nodes.ask(1, "GET", "/metrics", "ops").body().contains("\nepona_reload_failed 1"));
+
+            Files.writeString(users, valid);
+            assertRun(cluster(nodes.uri(), "can-stop 1" + as), 0);
+            assertTrue(nodes.ask(1, "GET", "/metrics", "ops").body().contains("\nepona_reload_failed 0"));
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -38,6 +39,7 @@ public final class InMemoryConsensus {
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Map<Integer, EpochClock> clocks = new ConcurrentHashMap<>();
     private final Map<Integer, Long> clockOffsetsMs = new ConcurrentHashMap<>();
+    private final Map<Integer, Supplier<String>> reloadErrors = new ConcurrentHashMap<>();
     private final Map<Integer, String> alarms = new HashMap<>();
     private final Map<Integer, Long> lagsMs = new HashMap<>();
     private final Map<Integer, Map<Integer, Long>> echoAgesMs = new HashMap<>();
@@ -162,7 +164,8 @@ public final class InMemoryConsensus {
                     false,
                     alarms.getOrDefault(node, ""),
                     lagsMs.getOrDefault(node, 0L),
-                    echoAgesMs.getOrDefault(node, Map.of())));
+                    echoAgesMs.getOrDefault(node, Map.of()),
+                    isHeard ? reloadErrors.getOrDefault(node, () -> "").get() : ""));
         }
         return new ClusterView(
                 viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0), Map.copyOf(clockOffsetsMs));
@@ -287,6 +290,11 @@ public final class InMemoryConsensus {
         @Override
         public Optional<ClusterView> view() {
             return Optional.of(InMemoryConsensus.this.view(number));
+        }
+
+        @Override
+        public void reportReloadErrors(Supplier<String> check) {
+            reloadErrors.put(number, check);
         }
 
         @Override

@@ -86,6 +86,21 @@ class NodeUsersTest {
         }
     }
 
+    @Test
+    void shouldHaveFailedOnReturnIfItsUsersAreInvalid() throws Exception {
+        Path users = Files.writeString(directory.resolve("users"), "half a\n");
+
+        try (BrokerNode node = BrokerNode.start(
+                EponaBroker.builder()
+                        .dataDirectory(directory.resolve("data"))
+                        .port(0)
+                        .users(users),
+                new InMemoryConsensus(new Random(1)).node(0),
+                broker -> {})) {
+            assertTrue(node.failure().orElseThrow().getMessage().contains("file=" + users + " line=1"));
+        }
+    }
+
     /** The node creates its journal after it has read its users. */
     private static void awaitFile(Path file) {
         long startNs = System.nanoTime();

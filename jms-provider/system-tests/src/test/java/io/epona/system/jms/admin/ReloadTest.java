@@ -33,6 +33,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users and permissions that change while their clients are running. */
 @Tag("slow")
@@ -155,6 +157,32 @@ class ReloadTest extends JmsTest {
 
             assertInstanceOf(JMSSecurityException.class, awaitFailure());
             assertThrows(JMSSecurityException.class, connection::createSession);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"users.txt", "rights.txt"})
+    void shouldKeepWhatIsInForceIfAFileIsTruncated(String name) throws Exception {
+        Files.writeString(directory.resolve(name), "\n");
+
+        JMSException e = assertThrows(JMSException.class, this::reload);
+
+        assertTrue(e.getMessage().contains("file has become empty"), e.getMessage());
+        try (JMSContext alice = as("alice")) {
+            alice.createProducer().send(alice.createQueue("q"), "text");
+        }
+    }
+
+    @Test
+    void shouldDisconnectTheLastUserOfAFileWithoutComments() throws Exception {
+        Files.writeString(users(), "alice " + verifier("secret").text() + " -\n");
+        try (Connection connection = new EponaConnectionFactory(uri()).createConnection("alice", "secret")) {
+            connection.setExceptionListener(failures::add);
+            connection.start();
+
+            UsersFile.remove(users(), "alice");
+
+            assertInstanceOf(JMSSecurityException.class, awaitFailure());
         }
     }
 

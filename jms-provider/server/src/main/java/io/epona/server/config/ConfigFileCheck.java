@@ -1,0 +1,37 @@
+package io.epona.server.config;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Validates the keys and values of a running node's configuration file whenever it changes. The file is never reloaded, so an
+ * error would otherwise show only when the node has stopped and does not start again. Thread-safe.
+ */
+final class ConfigFileCheck implements Supplier<String> {
+    private final Path file;
+    private List<Object> readStamp;
+    private String error = "";
+
+    ConfigFileCheck(Path file) {
+        this.file = file;
+    }
+
+    /** Returns the error, or an empty string. May block. */
+    @Override
+    public synchronized String get() {
+        File current = file.toFile();
+        List<Object> stamp = List.of(current.lastModified(), current.length(), current.canRead());
+        if (!stamp.equals(readStamp)) {
+            readStamp = stamp;
+            try {
+                ServerConfiguration.read(file);
+                error = "";
+            } catch (ConfigException e) {
+                error = e.getMessage();
+            }
+        }
+        return error;
+    }
+}
