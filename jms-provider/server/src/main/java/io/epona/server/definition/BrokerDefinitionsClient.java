@@ -1,5 +1,12 @@
 package io.epona.server.definition;
 
+import io.epona.broker.transfer.DefinitionsPlan;
+import io.epona.broker.transfer.BrokerDefinition;
+import io.epona.protocol.text.JmsNameValidator;
+import io.epona.protocol.text.Utf8;
+import jakarta.jms.JMSSecurityException;
+import java.util.HashSet;
+import java.util.Set;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.transfer.BrokerDefinitions;
 import io.epona.broker.transfer.DestinationDefinition;
@@ -91,6 +98,55 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
                 DestinationUri.parse((String) row.get("destination")),
                 body.toString(),
                 properties);
+    }
+
+    /**
+     * Describes each change that a client could not make, although a journal may hold such a definition. Changes nothing.
+     * Missing permissions and exhausted limits show only when a change is made.
+     */
+    public List<String> findProblems(DefinitionsPlan plan) throws JMSException {
+        List<String> problems = new ArrayList<>();
+        for (BrokerDefinition definition : plan.changed(BrokerDefinition.class)) {
+            if (!isWellFormed(definition.fields())) {
+                problems.add("text has half of a surrogate pair: " + definition.describe());
+            }
+        }
+        List<DurableSubscriptionDefinition> withClientId = plan.changed(DurableSubscriptionDefinition.class).stream()
+                .filter(each -> !each.key().clientId().isEmpty())
+                .toList();
+        Set<Object> inUse = withClientId.isEmpty() ? Set.of() : connectedClientIds();
+        for (DurableSubscriptionDefinition subscription : withClientId) {
+            String clientId = subscription.key().clientId();
+            String problem = inUse.contains(clientId)
+                    ? "is in use, stop its application first"
+                    : JmsNameValidator.findProblem(clientId);
+            if (problem != null) {
+                problems.add(subscription.describe() + ": client id " + problem);
+            }
+        }
+        return problems;
+    }
+
+    private static boolean isWellFormed(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream().allMatch(each -> isWellFormed(each.getKey()) && isWellFormed(each.getValue()));
+        }
+        return !(value instanceof String text) || Utf8.isWellFormed(text);
+    }
+
+    /** Empty if the user may not list connections. */
+    private Set<Object> connectedClientIds() throws JMSException {
+        Set<Object> clientIds = new HashSet<>();
+        try {
+            admin.forEachRow("connections", "", row -> {
+                if (!(Boolean) row.get("lost")) {
+                    clientIds.add(row.get("clientId"));
+                }
+            });
+        } catch (JMSSecurityException e) {
+            return Set.of();
+        }
+        return clientIds;
     }
 
     /** Creates the destination if it is missing, and sets or removes the properties that the definition has. */

@@ -1,5 +1,6 @@
 package io.epona.server.definition;
 
+import java.util.List;
 import io.epona.broker.transfer.BrokerDefinitions;
 import io.epona.broker.transfer.DefinitionsPlan;
 import io.epona.broker.transfer.DestinationDefinition;
@@ -84,7 +85,9 @@ final class DefinitionsApplyCommand implements Callable<Integer>, VerboseCommand
                         "nothing was changed, because replacing a subscription would delete its messages: conflicts="
                                 + conflicts + "; correct the file, or use epona subscriptions delete first",
                         null);
-            } else if (!isDryRun) {
+            }
+            reject(client.findProblems(plan));
+            if (!isDryRun) {
                 apply(plan, current, client);
             }
             printSummary(plan);
@@ -97,6 +100,14 @@ final class DefinitionsApplyCommand implements Callable<Integer>, VerboseCommand
                 ? new TextLineReader(CliStandardStreams.of(spec).in(), "from=standardInput")
                 : TextLineReader.of(file)) {
             return DefinitionsFile.read(lines, spec.commandLine().getErr());
+        }
+    }
+
+    private void reject(List<String> problems) throws CommandFailedException {
+        if (!problems.isEmpty()) {
+            problems.forEach(spec.commandLine().getErr()::println);
+            throw new CommandFailedException(
+                    CliExitCode.FAILED, "nothing was changed, a change would fail: problems=" + problems.size(), null);
         }
     }
 

@@ -91,6 +91,12 @@ final class BrokerImportTarget implements MessageImportTarget {
                             .map(DefinitionsPlan.Step::describe)
                             .toList(),
                     err);
+            List<String> problems = definitions.findProblems(plan);
+            if (!problems.isEmpty()) {
+                problems.forEach(err::println);
+                throw new InvalidImportException("a client cannot create these definitions now; correct that, or import"
+                        + " into the directory of a stopped broker: problems=" + problems.size());
+            }
         }
         List<String> differences = OnlineImportDifferences.of(survey, current);
         differences.forEach(difference -> err.println("difference: " + difference));

@@ -265,15 +265,28 @@ class DefinitionsTest {
     }
 
     @Test
-    void shouldCompleteOnTheSecondRunIfAClientIdWasInUse() {
+    void shouldChangeNothingIfAClientCouldNotSendADefinition() {
+        String before = export();
+        String file = FILE.replace("\"app\"", "\"a\\u0007p\"");
+
+        assertSays(1, "clientId=a\\u0007p: client id has a control character", apply(file, "--dry-run"));
+        assertSays(1, "client id has a control character", apply(file));
+        assertSays(1, "client id is too long", apply(FILE.replace("app", "a".repeat(2_000))));
+        assertSays(1, "half of a surrogate pair: schedule=leap", apply(FILE.replace("\"x\"", "\"\\ud83d\"")));
+
+        assertEquals(before, export());
+    }
+
+    @Test
+    void shouldChangeNothingWhileAClientIdIsInUse() {
         try (JMSContext application = new EponaConnectionFactory(broker.uri()).createContext()) {
             application.setClientID("app");
             application.start();
 
-            assertSays(1, "applying again makes the rest", apply(FILE));
+            assertSays(1, "clientId=app: client id is in use", apply(FILE));
         }
 
-        assertSays(0, "create=2 update=0 unchanged=5", apply(FILE));
+        assertSays(0, "create=7 update=0 unchanged=0", apply(FILE));
         assertEquals(FILE, export());
     }
 }
