@@ -1,5 +1,10 @@
 package io.epona.server.backup;
 
+import io.epona.server.shell.NewDirectoryCheck;
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Objects;
+import java.nio.file.Files;
 import io.epona.broker.backup.BackupDirectoryLock;
 import io.epona.broker.backup.BackupReader;
 import io.epona.broker.backup.BackupSummary;
@@ -83,6 +88,8 @@ public final class BackupCommand implements Callable<Integer>, VerboseCommand {
 
     private int backUp(BackupProgressPrinter printer) throws CommandFailedException, IOException, JMSException {
         BrokerUriAndCredentials broker = broker(options.broker());
+        NewDirectoryCheck.rejectMisread(directory);
+        checkOutsideDataDirectory();
         Closeable lock = BackupDirectoryLock.acquire(directory);
         try (lock;
                 RemoteBackupSource source = new RemoteBackupSource(broker)) {
@@ -90,6 +97,25 @@ public final class BackupCommand implements Callable<Integer>, VerboseCommand {
             BackupSummary summary = writer.run();
             return printer.finish("backup is complete", summary, Map.of("copiedBytes", writer.transferredLength()));
         }
+    }
+
+    /** Only a warning for a backup that is there already: a job that stops would leave it stale. */
+    private void checkOutsideDataDirectory() throws CommandFailedException, IOException {
+        Path existing = directory.toAbsolutePath();
+        while (existing.getParent() != null && !Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        Path real = existing.toRealPath().resolve(existing.relativize(directory.toAbsolutePath())).normalize();
+        Optional<String> problem = Stream.iterate(real.getParent(), Objects::nonNull, Path::getParent)
+                .filter(NewDirectoryCheck::hasJournal)
+                .findFirst()
+                .map(data -> "a backup inside a data directory is lost with it, use another place: directory=" + directory
+                        + " data=" + data);
+        String[] content = directory.toFile().list();
+        if (problem.isPresent() && (content == null || content.length == 0)) {
+            throw new CommandFailedException(CliExitCode.USAGE, problem.get(), null);
+        }
+        problem.ifPresent(spec.commandLine().getErr()::println);
     }
 
     private static BrokerUriAndCredentials broker(BrokerLoginOptions login)

@@ -1,5 +1,7 @@
 package io.epona.server.backup;
 
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.broker.backup.DataDirectoryRestore;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliLoggingOptions;
@@ -60,8 +62,9 @@ public final class RestoreCommand implements Callable<Integer>, VerboseCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws CommandFailedException, IOException {
         log.apply(LogLevel.WARN);
+        NewDirectoryCheck.rejectMisread(data);
         BackupProgressPrinter printer = new BackupProgressPrinter(spec.commandLine(), isJson);
         try {
             return printer.finish(

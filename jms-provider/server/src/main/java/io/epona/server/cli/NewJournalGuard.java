@@ -1,5 +1,6 @@
 package io.epona.server.cli;
 
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.broker.backup.DataDirectoryRestore;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.server.config.ConfigKey;
@@ -27,9 +28,9 @@ final class NewJournalGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(NewJournalGuard.class);
     private static final String JOURNAL = "journal";
 
-    /** In this order: a quote, blank or separator at an end; a comment; a variable; a Windows path; a control character. */
-    private static final Pattern MISREAD = Pattern.compile("^[~=\"'`\\p{Pi}\\p{Z}]|[,;\"'`\\p{Pf}\\p{Z}]$"
-            + "|\\s#(?!\\d)|\\$[{(A-Z]|\\{\\{|%\\w+%|^[A-Za-z]:|\\\\|[\\p{Cc}\\uFEFF]");
+    /** What operators append to the name of a directory that they move aside: {@code .old}, {@code -bak2}, a date. */
+    private static final String ASIDE_SUFFIX = "(?i:\\..+|~|[-_ ]?(?:old|bak|backup|orig|save|prev|broken|damaged|corrupt).*"
+            + "|[-_]20\\d\\d-?[01]\\d-?[0-3]\\d.*)";
 
     private NewJournalGuard() {}
 
@@ -40,7 +41,7 @@ final class NewJournalGuard {
         }
         Path data = Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
         // The broker itself rejects a directory that is unusable.
-        if (hasJournal(data)
+        if (NewDirectoryCheck.hasJournal(data)
                 || Files.isRegularFile(data)
                 || DataDirectoryRestore.whyUnusable(data).isPresent()) {
             return;
@@ -69,29 +70,30 @@ final class NewJournalGuard {
     }
 
     private static Optional<String> findMistake(Path data, ServerConfiguration configuration) {
-        for (Path missing = data;
-                missing.getParent() != null && Files.notExists(missing);
-                missing = missing.getParent()) {
-            if (MISREAD.matcher(missing.getFileName().toString()).find()) {
-                return Optional.of("the path looks misread: name=" + missing.getFileName());
-            }
+        Optional<String> misreading = NewDirectoryCheck.findMisreading(data);
+        if (misreading.isPresent()) {
+            return misreading;
         }
         Stream<Path> nested = Stream.of(data.getParent(), data.resolve(ConfigKey.DATA.defaultText()));
         return Stream.concat(nested, suspectSiblings(data, configuration))
-                .filter(other -> other != null && hasJournal(other))
+                .filter(other -> other != null && NewDirectoryCheck.hasJournal(other))
                 .findFirst()
                 .map(other -> "a nearby directory has one: found=" + other);
     }
 
     /**
-     * Brokers may run side by side, so a sibling counts only if nobody has chosen this directory, or if the two names are
-     * easily confused. A node is emptied on purpose, often by moving its directory aside, and then resyncs.
+     * Brokers may run side by side, so a sibling counts only if nobody has chosen this directory, if it is this one moved
+     * aside, or if the two names are easily confused. A node is emptied on purpose, often by moving its directory aside, and
+     * then resyncs.
      */
     private static Stream<Path> suspectSiblings(Path data, ServerConfiguration configuration) {
-        boolean isUnnamed = configuration.isDefault(ConfigKey.DATA) && !configuration.has(ConfigKey.CLUSTER_MEMBERS);
+        boolean isStandalone = !configuration.has(ConfigKey.CLUSTER_MEMBERS);
+        boolean isUnnamed = configuration.isDefault(ConfigKey.DATA);
+        Pattern movedAside = Pattern.compile(Pattern.quote(data.toFile().getName()) + ASIDE_SUFFIX);
         return Stream.ofNullable(data.getParent())
                 .flatMap(NewJournalGuard::list)
-                .filter(other -> isUnnamed || spelling(other).equals(spelling(data.toFile())))
+                .filter(other -> isStandalone && (isUnnamed || movedAside.matcher(other.getName()).matches())
+                        || spelling(other).equals(spelling(data.toFile())))
                 .map(File::toPath);
     }
 
@@ -101,10 +103,6 @@ final class NewJournalGuard {
                 .getName()
                 .toLowerCase(Locale.ROOT)
                 .replaceAll("(?<!\\d)[\\p{Punct}\\s]|[\\p{Punct}\\s](?!\\d)", "");
-    }
-
-    private static boolean hasJournal(Path data) {
-        return list(data.resolve(JOURNAL)).map(File::getName).anyMatch(SegmentHeader::isFileName);
     }
 
     /** Empty if the directory is missing or unreadable. */

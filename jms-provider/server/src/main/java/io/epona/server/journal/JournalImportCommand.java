@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
@@ -121,6 +122,7 @@ final class JournalImportCommand implements Callable<Integer> {
 
     private ExportFileImporter.TargetFactory target() throws CommandFailedException, IOException {
         if (where != null && where.directory != null) {
+            NewDirectoryCheck.rejectMisread(where.directory);
             return () -> JournalImportTarget.open(where.directory, InstantSource.system());
         }
         RunningBrokerOptions broker = where == null ? new RunningBrokerOptions() : where.broker;

@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
@@ -48,6 +49,7 @@ final class JournalRepairCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
+        NewDirectoryCheck.rejectMisread(target);
         PrintWriter err = spec.commandLine().getErr();
         JournalRepair repair = new JournalRepair(source.directory(), source.path(), target, err);
         repair.run();

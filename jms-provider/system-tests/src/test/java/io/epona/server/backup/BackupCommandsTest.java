@@ -169,6 +169,44 @@ class BackupCommandsTest {
     }
 
     @Test
+    void shouldCreateNoDirectoryWhosePathLooksMisread() throws Exception {
+        try (EponaBroker broker = brokerWithOrders()) {
+            succeed("backup", backup, "--url", broker.uri());
+            for (String name : List.of("$BACKUPS", "'quoted'")) {
+                Path path = directory.resolve(name).resolve("epona");
+
+                assertRefused("looks misread", "backup", path, "--url", broker.uri());
+                assertRefused("looks misread", "restore", backup, "--data", path);
+                assertRefused("looks misread", "journal", "import", path);
+                assertRefused("looks misread", "journal", "repair", directory.resolve("data"), "--to", path);
+
+                assertFalse(Files.exists(path.getParent()));
+            }
+        }
+    }
+
+    @Test
+    void shouldStartNoBackupInsideADataDirectory() throws Exception {
+        Path inside = directory.resolve("data/backups/epona");
+        try (EponaBroker broker = brokerWithOrders()) {
+            assertRefused("inside a data directory", "backup", inside, "--url", broker.uri());
+            assertFalse(Files.exists(inside.getParent()));
+
+            succeed("backup", directory.resolve("data/../backup"), "--url", broker.uri());
+            CliRun continued =
+                    run("backup", Files.move(backup, directory.resolve("data/backup")), "--url", broker.uri());
+            assertEquals(0, continued.exitCode(), continued::toString);
+            assertTrue(continued.err().toString().contains("inside a data directory"), continued::toString);
+        }
+    }
+
+    private static void assertRefused(String reason, Object... arguments) {
+        CliRun refused = run(arguments);
+        assertEquals(2, refused.exitCode(), refused::toString);
+        assertTrue(refused.err().toString().contains(reason), refused::toString);
+    }
+
+    @Test
     void shouldPrintAFailureAsJson() throws Exception {
         takeBackup();
         Files.delete(file(backup, ".epb"));
