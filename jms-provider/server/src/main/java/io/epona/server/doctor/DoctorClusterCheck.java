@@ -1,5 +1,6 @@
 package io.epona.server.doctor;
 
+import java.util.stream.IntStream;
 import io.epona.cluster.ClusterMember;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
@@ -85,6 +86,14 @@ final class DoctorClusterCheck {
         String who = "node " + node + " ";
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
+            // Asked twice, so that a garbage collection does not count.
+            if (IntStream.range(0, 2).noneMatch(attempt -> member.responds())) {
+                report.addFinding(
+                        CLUSTER,
+                        who + "accepts connections, but does not respond: host=" + member.host() + " port=" + member.port(),
+                        "its process is probably frozen or overloaded: run epona doctor there, and resume or restart it");
+                return;
+            }
             List<Integer> blocked = new ArrayList<>();
             List<Integer> narrow = new ArrayList<>();
             for (int offset = 0; offset < ClusterMember.PORTS; offset++) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks the clock, resource limits, memory pressure and CPU throttling of a broker's process. Linux only. */
+/** Checks the state, clock, resource limits, memory pressure and CPU throttling of a broker's process. Linux only. */
 final class DoctorSystemCheck {
     /**
      * File descriptors that a broker needs apart from client sockets: libraries, segments and listening ports. The
@@ -54,10 +54,18 @@ final class DoctorSystemCheck {
      * @param heap the maximum heap size
      */
     void run(int connections, long heap) {
+        checkState();
         checkClock();
         checkFiles(connections);
         checkMemory(heap);
         checkProcessor();
+    }
+
+    private void checkState() {
+        if (text("proc/" + process + "/status").lines().anyMatch(line -> line.matches("State:\\s+T .*"))) {
+            report.addFinding(
+                    "process", "is frozen by a signal such as SIGSTOP: pid=" + process, "kill -CONT " + process);
+        }
     }
 
     private void checkClock() {

@@ -3,6 +3,8 @@ package io.epona.server.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DoctorClusterCheckTest {
+    private static final int BACKLOG = 8;
+
     @TempDir
     private Path root;
 
@@ -28,7 +32,7 @@ class DoctorClusterCheckTest {
     private List<String> findingsIfEchoedUpTo(int maxLength) throws Exception {
         InetAddress host = InetAddress.getLoopbackAddress();
         DoctorReport examination = new DoctorReport();
-        try (ServerSocket node = new ServerSocket(Ports.next(), 1, host);
+        try (ServerSocket node = respondingNode();
                 DatagramSocket path = new DatagramSocket(node.getLocalPort(), host)) {
             new Thread(() -> echo(path, maxLength)).start();
             ServerConfiguration configuration = ServerConfiguration.defaults()
@@ -40,6 +44,54 @@ class DoctorClusterCheckTest {
             new DoctorClusterCheck(root, examination).run(configuration, Instant.EPOCH);
         }
         return examination.findings().stream().map(HealthFinding::line).toList();
+    }
+
+    /** A TCP port that responds to any request as a node of an early release does: with its number. */
+    private static ServerSocket respondingNode() throws IOException {
+        ServerSocket node = new ServerSocket(Ports.next(), BACKLOG, InetAddress.getLoopbackAddress());
+        new Thread(() -> respond(node)).start();
+        return node;
+    }
+
+    private static void respond(ServerSocket node) {
+        try {
+            while (true) {
+                Socket caller = node.accept();
+                new Thread(() -> respond(caller)).start();
+            }
+        } catch (IOException e) {
+            assertTrue(node.isClosed(), e::toString);
+        }
+    }
+
+    private static void respond(Socket caller) {
+        try (caller) {
+            if (caller.getInputStream().read() >= 0) {
+                caller.getOutputStream().write(new byte[Integer.BYTES]);
+                caller.getInputStream().readAllBytes();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The system accepts its connections and datagrams, and nobody reads them. */
+    @Test
+    void shouldNotBlameTheFirewallForAFrozenNode() throws Exception {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        DoctorReport report = new DoctorReport();
+        try (ServerSocket node = new ServerSocket(Ports.next(), BACKLOG, host);
+                DatagramSocket unread = new DatagramSocket(node.getLocalPort(), host)) {
+            ServerConfiguration configuration = ServerConfiguration.defaults()
+                    .override(ConfigKey.CLUSTER_NODE, 0)
+                    .override(ConfigKey.CLUSTER_MEMBERS, "127.0.0.1:" + Ports.next() + ",127.0.0.1:" + unread.getLocalPort());
+
+            new DoctorClusterCheck(root, report).run(configuration, Instant.EPOCH);
+        }
+
+        List<String> lines = report.findings().stream().map(HealthFinding::line).toList();
+        assertEquals(1, lines.size(), lines::toString);
+        assertTrue(lines.get(0).matches(".*node 1 accepts connections, but does not respond.*frozen.*"), lines::toString);
     }
 
     private static void echo(DatagramSocket socket, int maxLength) {
@@ -80,7 +132,7 @@ class DoctorClusterCheckTest {
                 Files.createDirectories(root.resolve("proc/sys/net/core")).resolve("rmem_max"), "212992\n");
         Files.writeString(root.resolve("proc/sys/net/core/wmem_max"), "2097152\n");
         DoctorReport examination = new DoctorReport();
-        try (ServerSocket node = new ServerSocket(Ports.next(), 1, host);
+        try (ServerSocket node = respondingNode();
                 DatagramSocket firewall = new DatagramSocket(node.getLocalPort() + 1, host)) {
             ServerConfiguration configuration = ServerConfiguration.defaults()
                     .override(ConfigKey.CLUSTER_NODE, 0)

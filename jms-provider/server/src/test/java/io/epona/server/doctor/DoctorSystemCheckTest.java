@@ -33,13 +33,21 @@ class DoctorSystemCheckTest {
 
         write("proc/17/limits", "Max open files            11657                11657                files\n");
         write("proc/17/cgroup", "0::/system.slice/epona.service\n");
-        write("proc/17/status", "VmSwap:\t       0 kB\n");
+        write("proc/17/status", "State:\tS (sleeping)\nVmSwap:\t       0 kB\n");
         write("proc/meminfo", "MemTotal:       8388608 kB\nMemAvailable:    4194304 kB\nSwapTotal:  0 kB\n");
         write("sys/fs/cgroup/system.slice/epona.service/memory.max", "max\n");
         write("sys/fs/cgroup/system.slice/epona.service/memory.events", "oom 0\noom_kill 0\n");
 
         assertEquals(List.of(), subjects(10_000, GIB));
         assertEquals(List.of("open files"), subjects(10_001, GIB));
+    }
+
+    @Test
+    void shouldDetectAFrozenBroker() throws IOException {
+        write("proc/17/limits", "");
+        write("proc/17/status", "Name:\tjava\nState:\tT (stopped)\n");
+
+        assertEquals(List.of("process"), subjects(10_000, GIB));
     }
 
     @Test
