@@ -17,6 +17,9 @@ public final class AsyncLogger {
     /** If this system property is {@code true}, appenders run on the calling thread, as in the standalone server. */
     public static final String SYNCHRONOUS_PROPERTY = "io.epona.logging.synchronous";
 
+    /** If this system property is {@code true}, lines are passed on unescaped, because the appenders make them inert. */
+    public static final String UNESCAPED_PROPERTY = "io.epona.logging.unescaped";
+
     private static final long QUEUE_LIMIT = 8 * 1024 * 1024;
     private static final long FLUSH_TIMEOUT_MS = 2_000;
 
@@ -94,10 +97,11 @@ public final class AsyncLogger {
     public void log(Level level, String format, Object... arguments) {
         if (isEnabled(level)) {
             FormattingTuple text = MessageFormatter.arrayFormat(format, arguments);
+            String message = String.valueOf(text.getMessage());
             LogLine line = new LogLine(
                     target,
                     level,
-                    InertText.escape(String.valueOf(text.getMessage())),
+                    Boolean.getBoolean(UNESCAPED_PROPERTY) ? message : InertText.escape(message),
                     InertText.escape(text.getThrowable()));
             if (isSynchronous()) {
                 line.write();

@@ -34,7 +34,7 @@ final class KeyValueLogLayout extends LayoutBase<ILoggingEvent> {
         return value.matches("[\\w.:/-]+") ? value : '"' + escaped(value) + '"';
     }
 
-    /** Covers the lines of libraries and of the cluster, too, which do not pass {@code AsyncLogger}. */
+    /** The only escaping of a line in this process: {@code AsyncLogger} leaves it to the layout. */
     private static String escaped(String text) {
         return InertText.escape(text.replace("\\", "\\\\").replace("\"", "\\\""));
     }
