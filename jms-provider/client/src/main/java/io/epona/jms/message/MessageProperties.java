@@ -107,7 +107,7 @@ final class MessageProperties {
 
     /** The caller has checked {@link #requireSettable}. */
     void set(String name, Object value) throws JMSException {
-        if (PropertyNameValidator.DELIVERY_COUNT.equals(name) || PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
+        if (PropertyNameValidator.DELIVERY_COUNT.equals(name) || PropertyNameValidator.FIRST_IN_GROUP.equals(name) || PropertyNameValidator.REPLAYED.equals(name)) {
             // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
             return;
         }
@@ -123,6 +123,11 @@ final class MessageProperties {
             out.putData(encoded);
         } else if (values == null) {
             out.putData(ByteArraySlice.EMPTY);
+        } else if (values.containsKey(PropertyNameValidator.REPLAYED)) {
+            // A forwarded message is new at its destination. The send has decoded the properties, for its durability.
+            Map<String, Object> forwarded = new LinkedHashMap<>(values);
+            forwarded.remove(PropertyNameValidator.REPLAYED);
+            out.putValues(forwarded);
         } else {
             out.putValues(values);
         }

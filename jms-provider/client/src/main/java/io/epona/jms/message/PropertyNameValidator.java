@@ -11,6 +11,9 @@ final class PropertyNameValidator {
     /** Whether a received message is the first of its group that its consumer got. */
     static final String FIRST_IN_GROUP = "JMS_Epona_FirstInGroup";
 
+    /** Set by the broker on the copy that a replay makes. */
+    static final String REPLAYED = "JMS_Epona_Replayed";
+
     static final String GROUP_ID = "JMSXGroupID";
     static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 

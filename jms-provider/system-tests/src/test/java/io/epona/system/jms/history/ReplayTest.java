@@ -102,6 +102,30 @@ class ReplayTest extends SmallSegmentsTest {
         return messages;
     }
 
+    @Test
+    void shouldNotPassTheMarkOnToACopyOrAForwardedMessage() throws Exception {
+        send(0, 1);
+        drain("orders");
+        replay(Replay.ofQueue("orders", start));
+        Message replayed = drain("orders").get(0);
+        Message copy = session.createMessage();
+        copy.setObjectProperty("index", replayed.getObjectProperty("index"));
+        copy.setObjectProperty(REPLAYED, replayed.getObjectProperty(REPLAYED));
+
+        MessageProducer producer = session.createProducer(session.createQueue("next"));
+        producer.send(copy);
+        producer.send(replayed);
+        session.commit();
+
+        assertTrue(replayed.getBooleanProperty(REPLAYED));
+        List<Message> next = drain("next");
+        assertEquals(2, next.size());
+        for (Message message : next) {
+            assertEquals(0, message.getIntProperty("index"));
+            assertFalse(message.propertyExists(REPLAYED));
+        }
+    }
+
     private List<Integer> indexes(String queue) throws JMSException {
         List<Integer> indexes = new ArrayList<>();
         for (Message message : drain(queue)) {
