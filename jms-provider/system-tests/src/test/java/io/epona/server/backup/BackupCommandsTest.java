@@ -175,10 +175,10 @@ class BackupCommandsTest {
             for (String name : List.of("$BACKUPS", "'quoted'")) {
                 Path path = directory.resolve(name).resolve("epona");
 
-                assertRefused("looks misread", "backup", path, "--url", broker.uri());
-                assertRefused("looks misread", "restore", backup, "--data", path);
-                assertRefused("looks misread", "journal", "import", path);
-                assertRefused("looks misread", "journal", "repair", directory.resolve("data"), "--to", path);
+                assertUsageError("looks misread", "backup", path, "--url", broker.uri());
+                assertUsageError("looks misread", "restore", backup, "--data", path);
+                assertUsageError("looks misread", "journal", "import", path);
+                assertUsageError("looks misread", "journal", "repair", directory.resolve("data"), "--to", path);
 
                 assertFalse(Files.exists(path.getParent()));
             }
@@ -189,7 +189,7 @@ class BackupCommandsTest {
     void shouldStartNoBackupInsideADataDirectory() throws Exception {
         Path inside = directory.resolve("data/backups/epona");
         try (EponaBroker broker = brokerWithOrders()) {
-            assertRefused("inside a data directory", "backup", inside, "--url", broker.uri());
+            assertUsageError("inside a data directory", "backup", inside, "--url", broker.uri());
             assertFalse(Files.exists(inside.getParent()));
 
             succeed("backup", directory.resolve("data/../backup"), "--url", broker.uri());
@@ -200,7 +200,7 @@ class BackupCommandsTest {
         }
     }
 
-    private static void assertRefused(String reason, Object... arguments) {
+    private static void assertUsageError(String reason, Object... arguments) {
         CliRun refused = run(arguments);
         assertEquals(2, refused.exitCode(), refused::toString);
         assertTrue(refused.err().toString().contains(reason), refused::toString);

@@ -43,6 +43,7 @@ class RunSystemTest {
                 "--users=" + data.resolve("missing"))) {
             assertEquals(CliExitCode.START_REFUSED, node.exitCode(), node.err()::toString);
             assertTrue(node.err().toString().contains("users file cannot be read"), node.err()::toString);
+            assertEquals(List.of(), node.out());
         }
     }
 

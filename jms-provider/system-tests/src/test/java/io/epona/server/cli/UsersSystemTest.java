@@ -151,6 +151,7 @@ class UsersSystemTest {
             as("ops", url, "messages", "move", "queue://q with \"spaces\"", "queue://r", "--limit", "1");
             as("ops", url, "messages", "purge", "queue://q with \"spaces\"");
             as("ops", url, "destinations", "delete", "queue://r", "--force");
+            as("ops", url, "destinations", "create", "queue://escaped\u202eonce");
             Files.move(audit, directory.resolve("audit.1"));
             broker.hangUp();
             broker.awaitLog("users and permissions reloaded", 1);
@@ -173,7 +174,8 @@ class UsersSystemTest {
                 "purged: user=ops from=127.0.0.1:",
                 " destination=" + queue + " messages=1",
                 "deleted: user=ops from=127.0.0.1:",
-                " destination=queue://r messages=");
+                " destination=queue://r messages=",
+"queue://escaped\\u202eonce");
         int at = 0;
         for (String event : events) {
             at = log.indexOf(event, at);
