@@ -11,9 +11,15 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.PermissionScope;
 import java.util.List;
 
-/** Reports from when a destination's history is complete. There is no row if it is unknown, a wildcard, or not visible. */
+/**
+ * Reports from when the history of a destination is complete or, without an argument, that of each. There is no row for one
+ * that is unknown, a wildcard, or not visible.
+ */
 final class HistoryStartReport implements Report {
     private static final long MICROS_PER_MS = 1_000;
+
+    /** How many destination numbers one page looks at. */
+    private static final int SCAN_LIMIT = 1_000;
 
     private final DestinationRegistry destinations;
     private final MessageHistoryMetadata history;
@@ -35,7 +41,27 @@ final class HistoryStartReport implements Report {
 
     @Override
     public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
-        PermissionScope scope = Report.scope(about);
+        if (!about.isEmpty()) {
+            add(page, Report.scope(about));
+            return;
+        }
+        long number = Math.max(0, after);
+        for (int looked = 0; number < destinations.lastNumber() && looked < SCAN_LIMIT && !page.isFull(); looked++) {
+            number++;
+            MessageQueue queue = destinations.queueByNumber((int) number);
+            Topic topic = destinations.topicByNumber((int) number);
+            if (topic != null) {
+                add(page, PermissionScope.topic(topic.name()));
+            } else if (queue != null && !queue.fullName().isTopic()) {
+                add(page, PermissionScope.queue(queue.name()));
+            }
+        }
+        if (number < destinations.lastNumber()) {
+            page.continueAfter(number);
+        }
+    }
+
+    private void add(ReportPageBuilder page, PermissionScope scope) {
         SendDestination destination = page.shows(scope) ? find(scope) : null;
         if (destination != null) {
             page.add(scope.toString(), (history.oldestStart(destination) + MICROS_PER_MS - 1) / MICROS_PER_MS);

@@ -35,25 +35,26 @@ public final class HistorySearchArgument {
     }
 
     /**
-     * Returns the time from which the destination's history is complete, if a search from {@code from} begins before it.
-     * Empty for {@code *}, and for a broker that cannot tell.
+     * Returns the time from which the destination's history is complete, if a search from {@code from} begins before it. For
+     * {@code *} that is the latest of all visible destinations. Empty for a broker that cannot tell.
      */
     public static Optional<Instant> gapUntil(EponaAdmin admin, String destination, String from, Instant now)
             throws JMSException {
         List<Long> startsMs = new ArrayList<>();
         try {
-            if (!destination.equals("*")) {
-                admin.forEachRow("historyStart", destination, row -> startsMs.add((Long) row.get("completeFromMs")));
-            }
+            admin.forEachRow(
+                    "historyStart",
+                    destination.equals("*") ? "" : destination,
+                    row -> startsMs.add((Long) row.get("completeFromMs")));
         } catch (JMSException e) {
             if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
                 throw e;
             }
         }
         return startsMs.stream()
+                .max(Long::compare)
                 .filter(startMs -> startMs > time(from, now))
-                .map(Instant::ofEpochMilli)
-                .findAny();
+                .map(Instant::ofEpochMilli);
     }
 
     private static long time(String text, Instant now) {

@@ -59,13 +59,14 @@ class TopicHistoryGapTest extends HistoryFixture {
         assertEquals(range(5, 7), indexes(session.createConsumer(EponaJms.beginningAt(prices, "start"))));
     }
 
-    @Test
-    void shouldSayThatASearchIsIncomplete() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"topic://prices", "*"})
+    void shouldSayThatASearchIsIncomplete(String destination) throws Exception {
         send(prices, 0, 5);
         String afterGap = later().toString();
 
-        CliRun all = CliRun.run("", "messages", "find", "topic://prices", "--url", uri());
-        CliRun recent = CliRun.run("", "messages", "find", "topic://prices", "--from", afterGap, "--url", uri());
+        CliRun all = CliRun.run("", "messages", "find", destination, "--url", uri());
+        CliRun recent = CliRun.run("", "messages", "find", destination, "--from", afterGap, "--url", uri());
 
         assertEquals(0, all.exitCode());
         assertTrue(all.err().toString().contains("history is incomplete"), all::toString);
