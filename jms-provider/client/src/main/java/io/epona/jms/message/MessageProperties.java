@@ -107,7 +107,9 @@ final class MessageProperties {
 
     /** The caller has checked {@link #requireSettable}. */
     void set(String name, Object value) throws JMSException {
-        if (PropertyNameValidator.DELIVERY_COUNT.equals(name) || PropertyNameValidator.FIRST_IN_GROUP.equals(name) || PropertyNameValidator.REPLAYED.equals(name)) {
+        if (PropertyNameValidator.DELIVERY_COUNT.equals(name)
+                || PropertyNameValidator.FIRST_IN_GROUP.equals(name)
+                || PropertyNameValidator.REPLAYED.equals(name)) {
             // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
             return;
         }

@@ -1,10 +1,5 @@
 package io.epona.server.backup;
 
-import io.epona.server.shell.NewDirectoryCheck;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.Objects;
-import java.nio.file.Files;
 import io.epona.broker.backup.BackupDirectoryLock;
 import io.epona.broker.backup.BackupReader;
 import io.epona.broker.backup.BackupSummary;
@@ -20,13 +15,18 @@ import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.shell.VerboseCommand;
 import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -105,12 +105,14 @@ public final class BackupCommand implements Callable<Integer>, VerboseCommand {
         while (existing.getParent() != null && !Files.exists(existing)) {
             existing = existing.getParent();
         }
-        Path real = existing.toRealPath().resolve(existing.relativize(directory.toAbsolutePath())).normalize();
+        Path real = existing.toRealPath()
+                .resolve(existing.relativize(directory.toAbsolutePath()))
+                .normalize();
         Optional<String> problem = Stream.iterate(real.getParent(), Objects::nonNull, Path::getParent)
                 .filter(NewDirectoryCheck::hasJournal)
                 .findFirst()
-                .map(data -> "a backup inside a data directory is lost with it, use another place: directory=" + directory
-                        + " data=" + data);
+                .map(data -> "a backup inside a data directory is lost with it, use another place: directory="
+                        + directory + " data=" + data);
         String[] content = directory.toFile().list();
         if (problem.isPresent() && (content == null || content.length == 0)) {
             throw new CommandFailedException(CliExitCode.USAGE, problem.get(), null);

@@ -1,12 +1,11 @@
 package io.epona.server.cli;
 
-import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.broker.backup.DataDirectoryRestore;
-import io.epona.journal.segment.SegmentHeader;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.NewDirectoryCheck;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +28,9 @@ final class NewJournalGuard {
     private static final String JOURNAL = "journal";
 
     /** What operators append to the name of a directory that they move aside: {@code .old}, {@code -bak2}, a date. */
-    private static final String ASIDE_SUFFIX = "(?i:\\..+|~|[-_ ]?(?:old|bak|backup|orig|save|prev|broken|damaged|corrupt).*"
-            + "|[-_]20\\d\\d-?[01]\\d-?[0-3]\\d.*)";
+    private static final String ASIDE_SUFFIX =
+            "(?i:\\..+|~|[-_ ]?(?:old|bak|backup|orig|save|prev|broken|damaged|corrupt).*"
+                    + "|[-_]20\\d\\d-?[01]\\d-?[0-3]\\d.*)";
 
     private NewJournalGuard() {}
 
@@ -92,7 +92,9 @@ final class NewJournalGuard {
         Pattern movedAside = Pattern.compile(Pattern.quote(data.toFile().getName()) + ASIDE_SUFFIX);
         return Stream.ofNullable(data.getParent())
                 .flatMap(NewJournalGuard::list)
-                .filter(other -> isStandalone && (isUnnamed || movedAside.matcher(other.getName()).matches())
+                .filter(other -> isStandalone
+                                && (isUnnamed
+                                        || movedAside.matcher(other.getName()).matches())
                         || spelling(other).equals(spelling(data.toFile())))
                 .map(File::toPath);
     }

@@ -1,14 +1,9 @@
 package io.epona.server.definition;
 
-import io.epona.broker.transfer.DefinitionsPlan;
-import io.epona.broker.transfer.BrokerDefinition;
-import io.epona.protocol.text.JmsNameValidator;
-import io.epona.protocol.text.Utf8;
-import jakarta.jms.JMSSecurityException;
-import java.util.HashSet;
-import java.util.Set;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.transfer.BrokerDefinition;
 import io.epona.broker.transfer.BrokerDefinitions;
+import io.epona.broker.transfer.DefinitionsPlan;
 import io.epona.broker.transfer.DestinationDefinition;
 import io.epona.broker.transfer.DestinationUri;
 import io.epona.broker.transfer.DurableSubscriptionDefinition;
@@ -17,15 +12,20 @@ import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.protocol.text.JmsNameValidator;
+import io.epona.protocol.text.Utf8;
 import io.epona.server.shell.BrokerLogin;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -129,7 +129,8 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
 
     private static boolean isWellFormed(Object value) {
         if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream().allMatch(each -> isWellFormed(each.getKey()) && isWellFormed(each.getValue()));
+            return map.entrySet().stream()
+                    .allMatch(each -> isWellFormed(each.getKey()) && isWellFormed(each.getValue()));
         }
         return !(value instanceof String text) || Utf8.isWellFormed(text);
     }

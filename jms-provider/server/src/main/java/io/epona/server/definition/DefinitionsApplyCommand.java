@@ -1,6 +1,5 @@
 package io.epona.server.definition;
 
-import java.util.List;
 import io.epona.broker.transfer.BrokerDefinitions;
 import io.epona.broker.transfer.DefinitionsPlan;
 import io.epona.broker.transfer.DestinationDefinition;
@@ -22,6 +21,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;

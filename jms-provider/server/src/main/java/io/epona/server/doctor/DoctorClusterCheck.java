@@ -1,6 +1,5 @@
 package io.epona.server.doctor;
 
-import java.util.stream.IntStream;
 import io.epona.cluster.ClusterMember;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
@@ -23,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Checks a cluster node's prerequisites: the ports of the other members, its certificate, and the socket buffer limits.
@@ -90,7 +90,8 @@ final class DoctorClusterCheck {
             if (IntStream.range(0, 2).noneMatch(attempt -> member.responds())) {
                 report.addFinding(
                         CLUSTER,
-                        who + "accepts connections, but does not respond: host=" + member.host() + " port=" + member.port(),
+                        who + "accepts connections, but does not respond: host=" + member.host() + " port="
+                                + member.port(),
                         "its process is probably frozen or overloaded: run epona doctor there, and resume or restart it");
                 return;
             }

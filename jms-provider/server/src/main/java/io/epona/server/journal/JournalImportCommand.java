@@ -1,12 +1,12 @@
 package io.epona.server.journal;
 
-import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;

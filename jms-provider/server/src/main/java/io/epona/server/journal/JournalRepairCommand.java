@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -3,18 +3,18 @@ package io.epona.server.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.UncheckedIOException;
-import java.net.Socket;
 import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.monitor.HealthFinding;
 import io.epona.testing.Ports;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -84,14 +84,17 @@ class DoctorClusterCheckTest {
                 DatagramSocket unread = new DatagramSocket(node.getLocalPort(), host)) {
             ServerConfiguration configuration = ServerConfiguration.defaults()
                     .override(ConfigKey.CLUSTER_NODE, 0)
-                    .override(ConfigKey.CLUSTER_MEMBERS, "127.0.0.1:" + Ports.next() + ",127.0.0.1:" + unread.getLocalPort());
+                    .override(
+                            ConfigKey.CLUSTER_MEMBERS,
+                            "127.0.0.1:" + Ports.next() + ",127.0.0.1:" + unread.getLocalPort());
 
             new DoctorClusterCheck(root, report).run(configuration, Instant.EPOCH);
         }
 
         List<String> lines = report.findings().stream().map(HealthFinding::line).toList();
         assertEquals(1, lines.size(), lines::toString);
-        assertTrue(lines.get(0).matches(".*node 1 accepts connections, but does not respond.*frozen.*"), lines::toString);
+        assertTrue(
+                lines.get(0).matches(".*node 1 accepts connections, but does not respond.*frozen.*"), lines::toString);
     }
 
     private static void echo(DatagramSocket socket, int maxLength) {

@@ -175,7 +175,7 @@ class UsersSystemTest {
                 " destination=" + queue + " messages=1",
                 "deleted: user=ops from=127.0.0.1:",
                 " destination=queue://r messages=",
-"queue://escaped\\u202eonce");
+                "queue://escaped\\u202eonce");
         int at = 0;
         for (String event : events) {
             at = log.indexOf(event, at);
