@@ -42,7 +42,9 @@ class ClusterMonitoringTest {
         assertResponse(metrics, 200, "epona_cluster_role{role=\"follower\"} 1", "epona_cluster_has_quorum 1");
         assertResponse(metrics, 200, "epona_build_info{", "jvm_memory_used_bytes{");
         assertTrue(
-                metrics.body().lines().allMatch(line -> line.matches("(#|jvm_|process_|epona_(cluster|build)_).*")),
+                metrics.body()
+                        .lines()
+                        .allMatch(line -> line.matches("(#|jvm_|process_|epona_(cluster|build|reload)_).*")),
                 metrics.body());
     }
 
