@@ -72,6 +72,20 @@ class DurableOutcomeTest {
     }
 
     @Test
+    void shouldRedeliverMessagesOfAPartWhoseEndIsReplayedAlone() throws Exception {
+        wire.send(1, 1, false, "orders", "x").credit(1, 10);
+        deliveries();
+        broker.sync();
+        assertEquals(1, deliveries());
+
+        new SimulatedBranch(1, 1).writeEnd(wire, 1, false, List.of(1L));
+
+        int count = deliveries();
+        broker.sync();
+        assertEquals(1, count + deliveries());
+    }
+
+    @Test
     void shouldRedeliverMessagesOfAPreparedBranchOnceItsRollbackIsDurable() throws Exception {
         wire.send(1, 1, false, "orders", "x").credit(1, 10);
         deliveries();

@@ -211,6 +211,8 @@ public final class XaBranchAssociations {
     public XaBranchResult end(XaParticipantSession session, XaEndRequest end) {
         XaAssociation association = session.association();
         if (association == null || !association.xid().equals(end.xid())) {
+            // After a long outage a client reclaims the deliveries of a part, and replays only its end.
+            requeue(session, end);
             return endedBefore(session, end);
         }
         XaBranch branch = association.branch();
