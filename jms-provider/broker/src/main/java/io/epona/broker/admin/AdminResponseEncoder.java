@@ -1,18 +1,24 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.report.ReportPageBuilder;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.backup.BackupChunk;
+import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.wire.BackupBegunEncoder;
+import io.epona.protocol.wire.BackupReadEncoder;
 import io.epona.protocol.wire.DestinationsListedEncoder;
+import io.epona.protocol.wire.InspectedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.MessagesHandledEncoder;
+import io.epona.protocol.wire.ValueKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 
 /** Encodes the responses to administrative requests. */
-final class AdminResponseEncoder {
+public final class AdminResponseEncoder {
     private static final int HEADER = Protocol.HEADER_LENGTH;
     private static final int EMPTY_ROW_LENGTH = DestinationsListedEncoder.RowsEncoder.sbeBlockLength()
             + DestinationsListedEncoder.RowsEncoder.nameHeaderLength()
@@ -21,10 +27,13 @@ final class AdminResponseEncoder {
     /** The row that reaches this size is the last of its page. */
     private static final int PAGE_LENGTH = 1024 * 1024;
 
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private static final int CELL_LENGTH =
+            InspectedEncoder.CellsEncoder.sbeBlockLength() + InspectedEncoder.CellsEncoder.textHeaderLength();
+
+    private AdminResponseEncoder() {}
 
     /** @param rows contains one more than the limit if there is a next page */
-    void listed(ClientSocket peer, long request, List<DestinationLister.Row> rows, int limit) {
+    static void listed(ClientSocket peer, long request, List<DestinationLister.Row> rows, int limit) {
         int count = fitting(rows, Math.min(rows.size(), Math.min(DestinationLister.MAX_ROWS, Math.max(1, limit))));
         MutableDirectBuffer buffer = peer.begin(HEADER
                 + DestinationsListedEncoder.BLOCK_LENGTH
@@ -32,7 +41,7 @@ final class AdminResponseEncoder {
                 + rowsLength(rows.subList(0, count))
                 + propertiesLength(rows.subList(0, count)));
         DestinationsListedEncoder listed =
-                new DestinationsListedEncoder().wrapAndApplyHeader(buffer, peer.offset(), header);
+                new DestinationsListedEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
         DestinationsListedEncoder.RowsEncoder group = listed.request(request)
                 .complete((short) (count == rows.size() ? 1 : 0))
                 .rowsCount(count);
@@ -100,28 +109,93 @@ final class AdminResponseEncoder {
         }
     }
 
-    void deleted(ClientSocket peer, long request, long messageCount) {
-        BulkMessageOperations.BulkCursor start =
-                new BulkMessageOperations.BulkCursor(0, MessageQueue.PRIORITIES - 1, 0);
-        handled(peer, request, new BulkMessageOperations.BulkResult(messageCount, 0), start, true);
-    }
-
-    void handled(
-            ClientSocket peer,
-            long request,
-            BulkMessageOperations.BulkResult outcome,
-            BulkMessageOperations.BulkCursor place,
-            boolean isComplete) {
+    static void handled(ClientSocket peer, long request, BulkResult result) {
         MutableDirectBuffer buffer = peer.begin(HEADER + MessagesHandledEncoder.BLOCK_LENGTH);
         MessagesHandledEncoder handled = new MessagesHandledEncoder()
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder())
                 .request(request)
-                .complete((short) (isComplete ? 1 : 0))
-                .priority((short) place.priority())
-                .count(outcome.handled())
-                .lastMessage(place.lastMessage())
-                .afterMessage(place.afterMessage())
-                .passedOver(outcome.skipped());
+                .complete((short) (result.isComplete() ? 1 : 0))
+                .priority((short) result.cursor().priority())
+                .count(result.count())
+                .lastMessage(result.cursor().lastMessage())
+                .afterMessage(result.cursor().afterMessage())
+                .passedOver(result.skipped());
         peer.end(HEADER + handled.encodedLength());
+    }
+
+    public static void backupBegun(ClientSocket peer, long request, BackupSnapshot snapshot) {
+        MutableDirectBuffer buffer = peer.begin(HEADER + BackupBegunEncoder.BLOCK_LENGTH);
+        BackupBegunEncoder frame =
+                new BackupBegunEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
+        peer.end(HEADER + snapshot.encode(frame.request(request)).encodedLength());
+    }
+
+    public static void backupRead(ClientSocket peer, long request, BackupChunk chunk) {
+        MutableDirectBuffer buffer = peer.begin(HEADER
+                + BackupReadEncoder.BLOCK_LENGTH
+                + BackupReadEncoder.contentHeaderLength()
+                + chunk.content().length);
+        BackupReadEncoder frame =
+                new BackupReadEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
+        peer.end(HEADER + chunk.encode(frame.request(request)).encodedLength());
+    }
+
+    static void inspected(ClientSocket peer, long request, List<String> columns, ReportPageBuilder page) {
+        MutableDirectBuffer buffer = peer.begin(length(columns, page));
+        InspectedEncoder frame = new InspectedEncoder()
+                .wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder())
+                .request(request)
+                .complete((short) (page.isComplete() ? 1 : 0))
+                .next(page.next());
+        InspectedEncoder.ColumnsEncoder names = frame.columnsCount(columns.size());
+        for (int i = 0; i < columns.size(); i++) {
+            Object first = page.rows().isEmpty() ? "" : page.rows().get(0)[i];
+            names.next().kind(kind(first)).name(columns.get(i));
+        }
+        InspectedEncoder.CellsEncoder cells = frame.cellsCount(page.rows().size() * columns.size());
+        for (Object[] row : page.rows()) {
+            for (Object value : row) {
+                put(cells.next(), value);
+            }
+        }
+        peer.end(HEADER + frame.encodedLength());
+    }
+
+    private static ValueKind kind(Object value) {
+        if (value instanceof String) {
+            return ValueKind.TEXT;
+        }
+        return value instanceof Boolean ? ValueKind.BOOLEAN : ValueKind.LONG;
+    }
+
+    private static void put(InspectedEncoder.CellsEncoder cell, Object value) {
+        if (value instanceof String text) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            cell.number(0).putText(bytes, 0, bytes.length);
+        } else {
+            boolean isTrue = Boolean.TRUE.equals(value);
+            cell.number(value instanceof Long number ? number : isTrue ? 1 : 0).putText(new byte[0], 0, 0);
+        }
+    }
+
+    /** Returns an upper bound of the frame's size. */
+    private static int length(List<String> columns, ReportPageBuilder page) {
+        int length = HEADER
+                + InspectedEncoder.BLOCK_LENGTH
+                + InspectedEncoder.ColumnsEncoder.HEADER_SIZE
+                + InspectedEncoder.CellsEncoder.HEADER_SIZE
+                + page.rows().size() * columns.size() * CELL_LENGTH;
+        for (String column : columns) {
+            length += InspectedEncoder.ColumnsEncoder.sbeBlockLength()
+                    + InspectedEncoder.ColumnsEncoder.nameHeaderLength()
+                    + column.length();
+        }
+        for (Object[] row : page.rows()) {
+            for (Object value : row) {
+                // A UTF-16 code unit takes at most three bytes in UTF-8.
+                length += value instanceof String text ? 3 * text.length() : 0;
+            }
+        }
+        return length;
     }
 }

@@ -79,17 +79,21 @@ final class BrokerStatusReport implements Report {
     private final long startedMs;
 
     BrokerStatusReport(
-            ReportRequestHandler.ReportSources sources,
+            BrokerState state,
+            DeliveryScheduler deliveries,
+            FlowControl flow,
+            ConnectionRegistry connections,
+            IndexedJournal log,
             BrokerCoreSettings settings,
             AccessControl access,
             EpochClock clock) {
-        this.state = sources.state();
-        this.deliveries = sources.deliveries();
-        this.flow = sources.flow();
+        this.state = state;
+        this.deliveries = deliveries;
+        this.flow = flow;
         this.settings = settings;
         this.access = access;
-        this.connections = sources.connections();
-        this.log = sources.log();
+        this.connections = connections;
+        this.log = log;
         this.journal = log.journal();
         this.clock = clock;
         this.startedMs = clock.time();

@@ -19,13 +19,12 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
-import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;
-import io.epona.broker.session.ResponseSender;
 import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.RequeueRecordEncoder;
 import io.epona.broker.store.RequeuedMessages;
+import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -43,7 +42,7 @@ import java.util.List;
  * <p>In-flight messages, including those locked by XA branches, are skipped and counted. Expired messages are left to
  * {@link ExpiredMessageHandler}, which may have to dead-letter them.
  */
-final class BulkMessageOperations {
+public final class BulkMessageOperations {
     /** The maximum number of pending requests, across all clients. */
     private static final int PENDING_LIMIT = 1_000;
 
@@ -59,8 +58,6 @@ final class BulkMessageOperations {
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
-    private final ResponseSender responses;
-    private final AdminResponseEncoder frames;
     private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private final QueueScanBudget budget = new QueueScanBudget();
@@ -72,57 +69,28 @@ final class BulkMessageOperations {
     private long skippedCount;
     private boolean isScheduled;
 
-    BulkMessageOperations(
-            BrokerState state,
-            DeliveryScheduler deliveries,
-            ProducerThrottle throttle,
-            BrokerEventLoop loop,
-            ResponseSender responses,
-            AdminResponseEncoder frames) {
+    public BulkMessageOperations(
+            BrokerState state, DeliveryScheduler deliveries, ProducerThrottle throttle, BrokerEventLoop loop) {
         this.state = state;
         this.deliveries = deliveries;
         this.throttle = throttle;
         this.loop = loop;
-        this.responses = responses;
-        this.frames = frames;
     }
 
-    /** A cursor, see {@link QueueIterator}. A last message of 0 stands for all messages now in the queue. */
-    record BulkCursor(long lastMessage, int priority, long afterMessage) {}
-
-    /**
-     * A request to purge, move or reschedule.
-     *
-     * @param target the queue to move to; null if the messages are not moved
-     * @param isForced whether to proceed before the consumers from before a restart have resumed
-     * @param dueMs the new delivery time of delayed messages; 0 for now, negative to remove them
-     */
-    record BulkRequest(
-            long request, int limit, BulkCursor cursor, String selector, String target, boolean isForced, long dueMs) {
-        /** Marks a request that is not about delayed messages. */
-        static final long NO_TIME = Long.MAX_VALUE;
-
-        boolean isOfDelayed() {
-            return dueMs != NO_TIME;
+    /** Processes one batch of a queue's messages, for a user who administers the queue and the target. */
+    public void sweep(AdminRequest request, String queue, BulkRequest sweep) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.queue(queue));
+        if (sweep.target() != null) {
+            request.require(Permission.ADMINISTER, PermissionScope.queue(sweep.target()));
         }
-    }
-
-    /** @param skipped the number of matching messages skipped because they are in flight */
-    record BulkResult(long handled, long skipped) {}
-
-    MessageQueue requireQueue(String name) throws RequestRejectedException {
-        MessageQueue queue = state.destinations().findQueue(name);
-        if (queue == null) {
-            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
-        }
-        return queue;
+        sweep(request, DestinationAdminHandler.requireQueue(state.destinations(), queue), sweep);
     }
 
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
-    void sweep(BrokerConnection connection, MessageQueue queue, BulkRequest sweep) throws RequestRejectedException {
-        MessageSelector selector =
-                responses.failureGuard().get(connection, () -> SelectorTextParser.parse(sweep.selector()));
-        if (sweep.target() != null && requireQueue(sweep.target()) == queue) {
+    void sweep(AdminRequest request, MessageQueue queue, BulkRequest sweep) throws RequestRejectedException {
+        MessageSelector selector = request.get(() -> SelectorTextParser.parse(sweep.selector()));
+        if (sweep.target() != null
+                && DestinationAdminHandler.requireQueue(state.destinations(), sweep.target()) == queue) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + queue.name());
         }
@@ -135,12 +103,10 @@ final class BulkMessageOperations {
                 : sweep.cursor().lastMessage();
         QueueIterator walk = new QueueIterator(
                 queue, last, sweep.cursor().priority(), sweep.cursor().afterMessage());
-        int generation = connection.generation();
-        responses.whenDurable(() -> {
+        request.whenDurable(() -> {
             enqueue(queue, sweep.isForced(), () -> {
-                // A client that has resumed meanwhile has resent the request.
-                if (connection.generation() == generation && connection.peer() != null) {
-                    step(connection, sweep, queue, walk, selector, last);
+                if (request.isAwaited()) {
+                    step(request, sweep, queue, walk, selector, last);
                 }
             });
         });
@@ -174,7 +140,7 @@ final class BulkMessageOperations {
     }
 
     private void step(
-            BrokerConnection connection,
+            AdminRequest request,
             BulkRequest sweep,
             MessageQueue queue,
             QueueIterator walk,
@@ -183,9 +149,7 @@ final class BulkMessageOperations {
         try {
             requireStillThere(queue);
             int limit = Math.min(MAX_MESSAGES, sweep.limit());
-            responses
-                    .failureGuard()
-                    .check(connection, () -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
+            request.check(() -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
             if (sweep.isOfDelayed()) {
                 amendHistory(queue, sweep.dueMs() < 0 ? MessageHistoryMetadata.CANCELLED : sweep.dueMs());
             }
@@ -200,16 +164,14 @@ final class BulkMessageOperations {
                 deliveries.statistics().onTaken(queue, foundChunks.size());
             }
         } catch (RequestRejectedException e) {
-            responses.reject(connection, sweep.request(), e);
+            request.reject(e);
             return;
         }
-        BulkResult outcome = new BulkResult(foundChunks.size(), skippedCount);
-        if (outcome.handled() > 0) {
-            audit(connection.permissions(), queue.fullName(), sweep, outcome.handled());
+        if (!foundChunks.isEmpty()) {
+            audit(request.permissions(), queue.fullName(), sweep, foundChunks.size());
         }
-        BulkCursor place = new BulkCursor(last, Math.max(0, walk.priority()), walk.number());
-        boolean isComplete = walk.isAtEnd();
-        responses.whenDurable(connection, peer -> frames.handled(peer, sweep.request(), outcome, place, isComplete));
+        BulkCursor cursor = new BulkCursor(last, Math.max(0, walk.priority()), walk.number());
+        request.respondWhenDurable(new BulkResult(foundChunks.size(), skippedCount, cursor, walk.isAtEnd()));
     }
 
     private static void audit(ConnectionAuthorizer permissions, QueueName source, BulkRequest sweep, long count) {
@@ -327,7 +289,7 @@ final class BulkMessageOperations {
         if (throttle.isDiskFull() || !throttle.hasRoomFor(length)) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
         }
-        requireQueue(targetName);
+        DestinationAdminHandler.requireQueue(state.destinations(), targetName);
         SendDestination target = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);

@@ -14,12 +14,12 @@ import java.util.List;
  * Deletes queues, topics and durable subscriptions. Deleting a destination in use requires force: its messages are dropped, even those in
  * flight, and its consumers' clients reconnect. Event loop only.
  */
-final class DestinationDeleter {
+public final class DestinationDeleter {
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
     private final ConnectionRegistry connections;
 
-    DestinationDeleter(BrokerState state, DeliveryScheduler deliveries, ConnectionRegistry connections) {
+    public DestinationDeleter(BrokerState state, DeliveryScheduler deliveries, ConnectionRegistry connections) {
         this.state = state;
         this.deliveries = deliveries;
         this.connections = connections;

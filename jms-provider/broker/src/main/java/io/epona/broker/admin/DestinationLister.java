@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Lists destinations and subscriptions in pages, ordered by kind and name. No state is kept between pages, so a
  * destination created or deleted meanwhile may or may not appear. Event loop only.
  */
-final class DestinationLister {
+public final class DestinationLister {
     /** The maximum number of rows per page. */
     static final int MAX_ROWS = 1_000;
 
@@ -38,7 +38,7 @@ final class DestinationLister {
      * @param afterKind the kind of the previous page's last row; NONE for the first page
      * @param pattern a name pattern; empty for all
      */
-    record Query(DestinationKind kind, DestinationKind afterKind, int limit, String afterName, String pattern) {}
+    public record Query(DestinationKind kind, DestinationKind afterKind, int limit, String afterName, String pattern) {}
 
     /** One row. A topic's counts are the sums over its subscriptions. */
     record Row(

@@ -2,12 +2,15 @@ package io.epona.broker.core;
 
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.access.LoginFailureBackoff;
-import io.epona.broker.admin.AdminRequestHandler;
+import io.epona.broker.admin.BrokerControlHandler;
+import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
-import io.epona.broker.admin.LeaderStepDownHandler;
+import io.epona.broker.admin.DestinationAdminHandler;
+import io.epona.broker.admin.DestinationDeleter;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ReportRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
+import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.backup.BackupRequestHandler;
 import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
@@ -28,6 +31,7 @@ import io.epona.broker.destination.DestinationPolicyResolver;
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.flow.FlowControl;
 import io.epona.broker.flow.ProducerThrottle;
+import io.epona.broker.inbound.AdminRequestDecoder;
 import io.epona.broker.inbound.ClientRequestDecoder;
 import io.epona.broker.inbound.ClientSocketHandler;
 import io.epona.broker.inbound.ConnectionAcceptor;
@@ -223,35 +227,46 @@ public final class BrokerCore {
 
     /** Builds the handlers for all client and administrator requests. */
     private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
-        ProducerThrottle throttle = flow.throttle();
-        boolean isDurable = settings.isDurable();
         ResponseSender responses = new ResponseSender(frames, confirmations, state.effects());
-        XaBranchCompleter completion = branchCompleter();
-        ReportRequestHandler.ReportSources subjects =
-                new ReportRequestHandler.ReportSources(state, deliveries, flow, connections, policies, scheduler, log);
-        AdminRequestHandler admin =
-                new AdminRequestHandler(state, deliveries, throttle, loop, access, connections, responses);
+
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
                         state.destinations(), deliveries, catchUp, branches, flow.backpressure(), responses, clock),
                 new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
                 temporaryRequests,
                 responses,
-                List.of(
-                        admin,
-                        admin.forSubscriptions(catchUp),
-                        new ReplayRequestHandler(
-                                new ReplayRequestHandler.ReplayDependencies(state, throttle, loop, responses),
-                                log,
-                                isDurable,
-                                clock),
-                        new SubscriptionSeekHandler(state, catchUp, log, isDurable, loop, responses),
-                        new ScheduleRequestHandler(state, scheduler, responses),
-                        new BackupRequestHandler(log, isDurable, loop, responses, clock),
-                        new LeaderStepDownHandler(leadership, loop, responses),
-                        new XaRequestDecoder(new XaRequestExecutor(branches, completion, loop, responses)),
-                        new ReportRequestHandler(subjects, catchUp, leadership, settings, access, responses, clock)
-                                .with("metricsHistory", new MetricsHistoryReport(metrics))));
+                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), loop, responses)),
+                adminRequests(policies, responses));
+    }
+
+    private AdminRequestDecoder adminRequests(DestinationPolicyResolver policies, ResponseSender responses) {
+        boolean isDurable = settings.isDurable();
+        DestinationDeleter deleter = new DestinationDeleter(state, deliveries, connections);
+        BulkMessageOperations bulkOperations = new BulkMessageOperations(state, deliveries, flow.throttle(), loop);
+        ReportRequestHandler reports = new ReportRequestHandler(
+                state,
+                deliveries,
+                flow,
+                connections,
+                policies,
+                scheduler,
+                log,
+                catchUp,
+                leadership,
+                settings,
+                access,
+                clock);
+        return new AdminRequestDecoder(
+                responses,
+                new DestinationAdminHandler(state.destinations(), access, deleter),
+                bulkOperations,
+                new SubscriptionAdminHandler(state.destinations(), catchUp, bulkOperations, deleter),
+                new ReplayRequestHandler(state, flow.throttle(), loop, log, isDurable, clock),
+                new SubscriptionSeekHandler(state, catchUp, log, isDurable, loop),
+                new ScheduleRequestHandler(state, scheduler),
+                reports.with("metricsHistory", new MetricsHistoryReport(metrics)),
+                new BrokerControlHandler(access, connections, leadership, loop),
+                new BackupRequestHandler(log, isDurable, loop, clock));
     }
 
     private TransactionStatusCheckSender transactionChecks() {

@@ -54,7 +54,8 @@ public final class ClientRequestDecoder {
     private final QueueBrowseHandler browseHandler;
     private final TemporaryDestinationHandler temporaryRequests;
     private final ServerSessionTransferHandler loadHandler;
-    private final List<ClientRequestHandler> others;
+    private final XaRequestDecoder xaRequests;
+    private final AdminRequestDecoder adminRequests;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SendFrameDecoder sends = new SendFrameDecoder();
     private final AcknowledgeDecoder acknowledge = new AcknowledgeDecoder();
@@ -78,19 +79,20 @@ public final class ClientRequestDecoder {
     private final LongArrayList deliveryIds = new LongArrayList();
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
 
-    /** @param others the handlers for frames that this class does not decode */
     public ClientRequestDecoder(
             ConsumerRequestHandler consumerRequests,
             QueueBrowseHandler browseHandler,
             TemporaryDestinationHandler temporaryRequests,
             ResponseSender responses,
-            List<ClientRequestHandler> others) {
+            XaRequestDecoder xaRequests,
+            AdminRequestDecoder adminRequests) {
         this.responses = responses;
         this.consumerRequests = consumerRequests;
         this.browseHandler = browseHandler;
         this.temporaryRequests = temporaryRequests;
         this.loadHandler = new ServerSessionTransferHandler(responses);
-        this.others = others;
+        this.xaRequests = xaRequests;
+        this.adminRequests = adminRequests;
     }
 
     void handle(BrokerConnection connection, DirectBuffer buffer, int offset, int length) {
@@ -144,13 +146,9 @@ public final class ClientRequestDecoder {
                 // Receiving the heartbeat is all that matters.
             }
             default -> {
-                for (ClientRequestHandler other : others) {
-                    if (other.handle(connection, header, buffer, offset)) {
-                        return;
-                    }
+                if (!xaRequests.handle(connection, header, buffer, offset)) {
+                    adminRequests.handle(connection, header, buffer, offset);
                 }
-                throw new ProtocolViolationException(
-                        ErrorCode.MALFORMED_FRAME, "unknown template: template=" + header.templateId());
             }
         }
     }

@@ -13,7 +13,6 @@ import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.RequestFailureGuard;
 import io.epona.broker.session.SlowConsumerEvent;
-import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.users.SecurityAuditLog;
@@ -25,11 +24,6 @@ import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
-import io.epona.protocol.wire.AuthenticateDecoder;
-import io.epona.protocol.wire.DisconnectDecoder;
-import io.epona.protocol.wire.HelloDecoder;
-import io.epona.protocol.wire.MessageHeaderDecoder;
-import io.epona.protocol.wire.ProofDecoder;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -70,7 +64,7 @@ public final class ClientSocketHandler {
     private final SendDestinationRegistry targets;
     private final DeliveryStatistics statistics;
     private final ClientSocket peer;
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final HandshakeDecoder decoder = new HandshakeDecoder();
 
     private final HandshakeAuthenticator authenticator;
 
@@ -131,11 +125,7 @@ public final class ClientSocketHandler {
             return;
         }
         try {
-            header.wrap(buffer, offset);
-            if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
-                ErrorCode code = state == State.HALF_OPEN ? ErrorCode.NOT_EPONA : ErrorCode.MALFORMED_FRAME;
-                throw new ProtocolViolationException(code, "unknown schema: schema=" + header.schemaId());
-            }
+            decoder.wrap(buffer, offset, state == State.HALF_OPEN);
             handle(buffer, offset, length);
         } catch (ProtocolViolationException e) {
             checkGroups(e);
@@ -146,7 +136,7 @@ public final class ClientSocketHandler {
                 throw e;
             }
             checkGroups(e);
-            fail(ErrorCode.MALFORMED_FRAME, "body ends early: template=" + header.templateId() + " length=" + length);
+            fail(ErrorCode.MALFORMED_FRAME, "body ends early: template=" + decoder.templateId() + " length=" + length);
         }
     }
 
@@ -164,21 +154,21 @@ public final class ClientSocketHandler {
 
     private void handle(DirectBuffer buffer, int offset, int length) {
         if (state == State.HALF_OPEN) {
-            handleHalfOpen(buffer, offset);
-        } else if (header.templateId() == DisconnectDecoder.TEMPLATE_ID) {
-            disconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
+            handleHalfOpen(decoder.decode(buffer, offset));
+        } else if (decoder.isDisconnect()) {
+            disconnect(decoder.disconnectCode(buffer, offset));
         } else {
             acceptor.requests().handle(connection, buffer, offset, length);
         }
     }
 
-    private void disconnect(DisconnectDecoder frame) {
-        if (frame.code() == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
+    private void disconnect(int code) {
+        if (code == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
             statistics.onDamagedInTransit();
             fail(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
             return;
         }
-        ConnectionEnding ending = ConnectionEnding.ofNumber(frame.code());
+        ConnectionEnding ending = ConnectionEnding.ofNumber(code);
         if (ending == ConnectionEnding.CLOSED) {
             frames.disconnect(peer, null, "");
         }
@@ -186,42 +176,33 @@ public final class ClientSocketHandler {
         peer.close();
     }
 
-    private void handleHalfOpen(DirectBuffer buffer, int offset) {
-        switch (header.templateId()) {
-            case HelloDecoder.TEMPLATE_ID -> onHello(new HelloDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case AuthenticateDecoder.TEMPLATE_ID ->
-                authenticator.onAuthenticate(new AuthenticateDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case ProofDecoder.TEMPLATE_ID ->
-                onAuthenticationResult(
-                        authenticator.onProof(new ProofDecoder().wrapAndApplyHeader(buffer, offset, header)));
-            default ->
-                throw new ProtocolViolationException(
-                        ErrorCode.PROTOCOL_VIOLATION, "Hello must come first: template=" + header.templateId());
+    private void handleHalfOpen(HandshakeDecoder.HandshakeFrame frame) {
+        if (frame instanceof HandshakeDecoder.Hello hello) {
+            onHello(hello);
+        } else if (frame instanceof HandshakeDecoder.Authenticate authenticate) {
+            authenticator.onAuthenticate(authenticate.clientFirst());
+        } else if (frame instanceof HandshakeDecoder.Proof proof) {
+            authenticator.onProof(proof.clientFinal()).ifPresent(this::onRejected);
         }
     }
 
-    private void onAuthenticationResult(HandshakeAuthenticator.AuthenticationResult verdict) {
-        if (verdict instanceof HandshakeAuthenticator.AuthenticationResult.Rejected rejected) {
-            // Audit now: the client may disconnect before the delayed rejection.
-            auditRejectedLogin(rejected.reason());
-            transitionTo(State.REJECTED);
-            timer.cancel();
-            timer = loop.schedule(rejected.delayMs(), () -> fail(ErrorCode.AUTHENTICATION_FAILED, rejected.reason()));
-        }
+    private void onRejected(HandshakeAuthenticator.Rejection rejection) {
+        // Audit now: the client may disconnect before the delayed rejection.
+        auditRejectedLogin(rejection.reason());
+        transitionTo(State.REJECTED);
+        timer.cancel();
+        timer = loop.schedule(rejection.delayMs(), () -> fail(ErrorCode.AUTHENTICATION_FAILED, rejection.reason()));
     }
 
-    private void onHello(HelloDecoder hello) {
-        HandshakeAuthenticator.checkProtocol(hello.magic(), hello.protocolVersion());
+    private void onHello(HandshakeDecoder.Hello hello) {
         User user = authenticator.user();
-        ConnectionId id = new ConnectionId(hello.connectionIdHigh(), hello.connectionIdLow());
-        boolean isResuming = hello.resumed() != 0;
+
         int version = Math.min(Protocol.VERSION, hello.protocolVersion());
         int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
-        String clientId = hello.clientId();
-        String name = hello.product();
+
         try {
-            ConnectionRegistry.AdmittedConnection admission =
-                    acceptor.connections().admit(peer, user, id, clientId, name, isResuming);
+            ConnectionRegistry.AdmittedConnection admission = acceptor.connections()
+                    .admit(peer, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming());
             transitionTo(State.OPEN);
             acceptor.onHandshakeEnded(this);
             if (access.users().isConfigured()) {

@@ -7,12 +7,10 @@ import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.scram.ScramException;
 import io.epona.protocol.scram.ScramServer;
-import io.epona.protocol.wire.AuthenticateDecoder;
-import io.epona.protocol.wire.ProofDecoder;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Authenticates the client of one socket before its {@code Hello}, by SCRAM or by client certificate. Event loop only.
@@ -36,8 +34,7 @@ final class HandshakeAuthenticator {
     }
 
     /** Responds to the SCRAM client-first message with a challenge. Unknown users are challenged like existing ones. */
-    void onAuthenticate(AuthenticateDecoder frame) {
-        checkProtocol(frame.magic(), frame.protocolVersion());
+    void onAuthenticate(String clientFirst) {
         if (exchange != null) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
@@ -47,7 +44,7 @@ final class HandshakeAuthenticator {
                     ErrorCode.AUTHENTICATION_FAILED, "broker has no users, connect without user and password");
         }
         try {
-            exchange = ScramServer.begin(frame.clientFirst());
+            exchange = ScramServer.begin(clientFirst);
             User.checkName(exchange.user());
             challengedUser = access.users().user(exchange.user());
             frames.challenge(peer, exchange.challenge(access.users().verifier(exchange.user())));
@@ -64,22 +61,17 @@ final class HandshakeAuthenticator {
         return exchange == null ? null : exchange.user();
     }
 
-    /** The result of verifying a SCRAM proof. */
-    sealed interface AuthenticationResult {
-        /** The client is authenticated. */
-        record Accepted() implements AuthenticationResult {}
+    /** A failed authentication, of which the client is notified after the delay. */
+    record Rejection(long delayMs, String reason) {}
 
-        /** Authentication failed; the client is notified after the delay. */
-        record Rejected(long delayMs, String reason) implements AuthenticationResult {}
-    }
-
-    AuthenticationResult onProof(ProofDecoder frame) {
+    /** Verifies a SCRAM proof. Returns empty if the client is authenticated. */
+    Optional<Rejection> onProof(String clientFinal) {
         if (exchange == null || isAuthenticated) {
             throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "unexpected SCRAM proof");
         }
         String signature;
         try {
-            signature = exchange.check(frame.clientFinal());
+            signature = exchange.check(clientFinal);
         } catch (ScramException e) {
             throw malformed(e);
         }
@@ -88,12 +80,12 @@ final class HandshakeAuthenticator {
             long delayMs = peer.remoteAddress().startsWith(IN_VM)
                     ? 0
                     : access.loginBackoff().onFailure(address());
-            return new AuthenticationResult.Rejected(delayMs, "user or password wrong: user=" + exchange.user());
+            return Optional.of(new Rejection(delayMs, "user or password wrong: user=" + exchange.user()));
         }
         access.loginBackoff().onSuccess(address());
         isAuthenticated = true;
         frames.authenticated(peer, signature);
-        return new AuthenticationResult.Accepted();
+        return Optional.empty();
     }
 
     /**
@@ -132,18 +124,6 @@ final class HandshakeAuthenticator {
                             ErrorCode.AUTHENTICATION_FAILED, "certificate matches no user: names=" + names);
         }
         return named;
-    }
-
-    /** Validates the magic number and protocol version of a client's first frame. */
-    static void checkProtocol(long magic, int version) {
-        if (magic != Integer.toUnsignedLong(Protocol.MAGIC)) {
-            throw new ProtocolViolationException(ErrorCode.NOT_EPONA, "wrong magic: magic=" + Long.toHexString(magic));
-        }
-        if (version < Protocol.MIN_VERSION) {
-            throw new ProtocolViolationException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "protocol version too old: version=" + version + " oldest=" + Protocol.MIN_VERSION);
-        }
     }
 
     /** Returns the remote address without the port, which differs between sockets. */

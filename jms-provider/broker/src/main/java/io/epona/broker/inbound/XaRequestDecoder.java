@@ -1,6 +1,5 @@
 package io.epona.broker.inbound;
 
-import io.epona.broker.runtime.EnumFieldDecoder;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerSession;
@@ -23,7 +22,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Decodes the XA requests of clients and passes them to {@link XaRequestExecutor}. */
-public final class XaRequestDecoder implements ClientRequestHandler {
+public final class XaRequestDecoder {
     private final XaRequestExecutor requests;
     private final StartBranchDecoder start = new StartBranchDecoder();
     private final EndBranchDecoder end = new EndBranchDecoder();
@@ -34,8 +33,8 @@ public final class XaRequestDecoder implements ClientRequestHandler {
         this.requests = requests;
     }
 
-    @Override
-    public boolean handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+    /** @return false if the frame is not an XA request */
+    boolean handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
         int body = offset + Protocol.HEADER_LENGTH;
         int length = header.blockLength();
         int version = header.version();

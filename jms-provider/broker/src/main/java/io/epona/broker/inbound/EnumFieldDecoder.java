@@ -1,10 +1,11 @@
-package io.epona.broker.runtime;
+package io.epona.broker.inbound;
 
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Supplier;
 
 /** Decodes enum fields of frames, in which a newer client may send values unknown to this broker. */
-public final class EnumFieldDecoder {
+final class EnumFieldDecoder {
     private EnumFieldDecoder() {}
 
     /**
@@ -14,7 +15,7 @@ public final class EnumFieldDecoder {
      * @param nullValue the constant that stands for a missing value
      * @throws ProtocolViolationException if the value is missing or unknown
      */
-    public static <T> T of(Supplier<T> field, T nullValue) {
+    static <T> T of(Supplier<T> field, T nullValue) {
         T value;
         try {
             value = field.get();

@@ -1,0 +1,101 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.session.RequestFailureGuard;
+import io.epona.broker.session.ResponseSender;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import java.util.function.Consumer;
+
+/**
+ * An administrative request that awaits its response. A client that has resumed meanwhile gets none: it resends the
+ * request. Event loop only.
+ */
+public final class AdminRequest {
+    private final ResponseSender responses;
+    private final BrokerConnection connection;
+    private final int generation;
+    private final long number;
+
+    public AdminRequest(ResponseSender responses, BrokerConnection connection, long number) {
+        this.responses = responses;
+        this.connection = connection;
+        this.generation = connection.generation();
+        this.number = number;
+    }
+
+    /** Returns the number by which the client finds the request of a response. */
+    public long number() {
+        return number;
+    }
+
+    public ConnectionAuthorizer permissions() {
+        return connection.permissions();
+    }
+
+    /** Whether the client has not resumed since it sent the request. */
+    public boolean isCurrent() {
+        return connection.generation() == generation;
+    }
+
+    /** Whether a response would reach the client now. */
+    boolean isAwaited() {
+        return isCurrent() && connection.peer() != null;
+    }
+
+    /** Checks a permission in the validation phase. */
+    void require(Permission permission, PermissionScope scope) throws RequestRejectedException {
+        check(() -> permissions().require(permission, scope));
+    }
+
+    /** Runs a step of the validation phase; see {@link RequestFailureGuard}. */
+    public void check(RequestFailureGuard.Step step) throws RequestRejectedException {
+        responses.failureGuard().check(connection, step);
+    }
+
+    /** As {@link #check}, and returns the result. */
+    <T> T get(RequestFailureGuard.Query<T> query) throws RequestRejectedException {
+        return responses.failureGuard().get(connection, query);
+    }
+
+    /** Runs a task once everything appended so far is durable. */
+    void whenDurable(Runnable task) {
+        responses.whenDurable(task);
+    }
+
+    /** Writes a response immediately. */
+    public void respond(Consumer<ClientSocket> response) {
+        if (isCurrent()) {
+            connection.write(response);
+        }
+    }
+
+    /** Reports success immediately. */
+    public void done() {
+        if (isCurrent()) {
+            responses.done(connection, number);
+        }
+    }
+
+    /** Reports success once everything appended so far is durable. */
+    void doneWhenDurable() {
+        if (isCurrent()) {
+            responses.doneWhenDurable(connection, number);
+        }
+    }
+
+    /** Reports a result once everything appended so far is durable. */
+    void respondWhenDurable(BulkResult result) {
+        whenDurable(() -> respond(peer -> AdminResponseEncoder.handled(peer, number, result)));
+    }
+
+    /** Rejects the request immediately. */
+    public void reject(RequestRejectedException reason) {
+        if (isCurrent()) {
+            responses.reject(connection, number, reason);
+        }
+    }
+}

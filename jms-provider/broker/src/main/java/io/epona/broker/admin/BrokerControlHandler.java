@@ -1,0 +1,64 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+
+/** Handles the requests that act on the whole broker or on its connections. Event loop only. */
+public final class BrokerControlHandler {
+    private final AccessControl access;
+    private final ConnectionRegistry connections;
+    private final ClusterLeaderControl leadership;
+    private final BrokerEventLoop loop;
+
+    public BrokerControlHandler(
+            AccessControl access,
+            ConnectionRegistry connections,
+            ClusterLeaderControl leadership,
+            BrokerEventLoop loop) {
+        this.access = access;
+        this.connections = connections;
+        this.leadership = leadership;
+        this.loop = loop;
+    }
+
+    public void closeConnection(AdminRequest request, String id) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        connections.close(id);
+        request.permissions().audit("disconnected", "connection", id);
+        request.done();
+    }
+
+    /** Reloads users and permissions. */
+    public void reload(AdminRequest request) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        access.reload(problem -> loop.schedule(0, () -> {
+            request.permissions().audit(problem == null ? "reloaded" : "not reloaded");
+            if (problem == null) {
+                request.done();
+            } else {
+                request.reject(new RequestRejectedException(ErrorCode.ILLEGAL_STATE, problem));
+            }
+        }));
+    }
+
+    /** Makes the leader of this term step down. A failure affects only this request. */
+    public void stepDown(AdminRequest request, long term) throws RequestRejectedException {
+        request.check(() -> {
+            request.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+            boolean isDue = leadership.checkStepDown(term);
+            request.done();
+            if (isDue) {
+                request.permissions().audit("stepped down", "term", term);
+                // The broker stops with its leadership, and a client that knows only this node must get the response
+                // before that.
+                loop.flush();
+                leadership.stepDown();
+            }
+        });
+    }
+}

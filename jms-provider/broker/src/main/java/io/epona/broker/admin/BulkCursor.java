@@ -1,0 +1,9 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.queue.QueueIterator;
+
+/**
+ * Where a bulk operation continues, see {@link QueueIterator}. A last message of 0 stands for all messages now in the
+ * queue.
+ */
+public record BulkCursor(long lastMessage, int priority, long afterMessage) {}

@@ -1,0 +1,185 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.access.AccessControl;
+import io.epona.broker.destination.DeadLetterRoutes;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.DestinationKind;
+import java.util.List;
+import java.util.Map;
+
+/** Lists, creates, configures and deletes queues and topics. Each request is authorized separately. Event loop only. */
+public final class DestinationAdminHandler {
+    private final DestinationRegistry destinations;
+    private final AccessControl access;
+    private final DestinationLister lister;
+    private final DestinationDeleter deleter;
+
+    public DestinationAdminHandler(DestinationRegistry destinations, AccessControl access, DestinationDeleter deleter) {
+        this.destinations = destinations;
+        this.access = access;
+        this.lister = new DestinationLister(destinations);
+        this.deleter = deleter;
+    }
+
+    public void list(AdminRequest request, DestinationLister.Query query) throws RequestRejectedException {
+        request.check(() -> {
+            ConnectionAuthorizer permissions = request.permissions();
+            if (!access.hasPermissionRules() && !permissions.isMonitor()) {
+                permissions.require(Permission.ADMINISTER, PermissionScope.BROKER);
+            }
+            List<DestinationLister.Row> rows =
+                    lister.destinations(query, row -> permissions.mayMonitor(scope(row.kind(), row.name())));
+            request.respond(peer -> AdminResponseEncoder.listed(peer, request.number(), rows, query.limit()));
+        });
+    }
+
+    public void listSubscriptions(AdminRequest request, String topic, SubscriptionKey after, int limit)
+            throws RequestRejectedException {
+        request.check(() -> {
+            if (!request.permissions().isMonitor()) {
+                request.permissions().require(Permission.ADMINISTER, PermissionScope.topic(topic));
+            }
+            List<DestinationLister.Row> rows = lister.subscriptions(requireTopic(topic), limit, after);
+            request.respond(peer -> AdminResponseEncoder.listed(peer, request.number(), rows, limit));
+        });
+    }
+
+    private static PermissionScope scope(DestinationKind kind, String name) {
+        return kind == DestinationKind.TOPIC ? PermissionScope.topic(name) : PermissionScope.queue(name);
+    }
+
+    static MessageQueue requireQueue(DestinationRegistry destinations, String name) throws RequestRejectedException {
+        MessageQueue queue = destinations.findQueue(name);
+        if (queue == null) {
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
+        }
+        return queue;
+    }
+
+    private Topic requireTopic(String name) throws RequestRejectedException {
+        Topic topic = destinations.findTopic(name);
+        if (topic == null) {
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such topic: name=" + name);
+        }
+        return topic;
+    }
+
+    public void create(AdminRequest request, DestinationKind kind, String name) throws RequestRejectedException {
+        createIfMissing(request, kind, name);
+        request.doneWhenDurable();
+    }
+
+    private void createIfMissing(AdminRequest request, DestinationKind kind, String name)
+            throws RequestRejectedException {
+        request.require(Permission.CREATE, scope(kind, name));
+
+        boolean isNew = kind == DestinationKind.TOPIC
+                ? destinations.findTopic(name) == null
+                : destinations.findQueue(name) == null;
+        if (TemporaryDestinations.isTemporary(name)) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_DESTINATION, "name is reserved for temporary destinations: name=" + name);
+        }
+        if (isNew) {
+            request.permissions().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
+        }
+        if (kind == DestinationKind.QUEUE) {
+            destinations.createQueue(name);
+        } else if (kind == DestinationKind.TOPIC) {
+            destinations.createTopic(name);
+        } else {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
+        }
+        if (isNew) {
+            request.permissions().audit("created", "destination", scope(kind, name));
+        }
+    }
+
+    /** @param changes values by key; a null value removes the property */
+    public void setProperties(
+            AdminRequest request, DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
+            throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, scope(kind, name));
+        DestinationProperties properties = request.get(() -> changed(kind, name, changes));
+        request.check(() -> requireTargets(request, name, changes));
+        checkRoomForKeys(request, kind == DestinationKind.TOPIC, name, properties);
+        if (isToBeCreated) {
+            createIfMissing(request, kind, name);
+        }
+        if (kind == DestinationKind.TOPIC) {
+            destinations.setProperties(requireTopic(name), properties);
+        } else {
+            destinations.setProperties(requireQueue(destinations, name), properties);
+        }
+        request.permissions().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
+        request.doneWhenDurable();
+    }
+
+    /**
+     * Setting a dead-letter or expiry queue causes messages to be moved there, so it requires the same permission as a
+     * move.
+     */
+    private static void requireTargets(AdminRequest request, String name, Map<String, String> changes)
+            throws RequestRejectedException {
+        for (String key : List.of("deadLetterQueue", "expiryQueue")) {
+            String pattern = changes.get(key);
+            if (pattern != null && !pattern.isEmpty()) {
+                String target = DeliveryPolicy.queueOf(pattern, name);
+                DeadLetterRoutes.checkName(target);
+                request.permissions().require(Permission.ADMINISTER, PermissionScope.queue(target));
+            }
+        }
+    }
+
+    /** A new last-value key is indexed for the whole backlog, now and after each restart. */
+    private void checkRoomForKeys(AdminRequest request, boolean isTopic, String name, DestinationProperties wanted)
+            throws RequestRejectedException {
+        if (!wanted.lastValueKey().isEmpty()
+                && destinations.properties(name, isTopic).lastValueKey().isEmpty()) {
+            long messageCount = destinations.queuesOf(name, !isTopic).stream()
+                    .mapToLong(MessageQueue::messageCount)
+                    .sum();
+            request.permissions().checkRoomFor(ObjectSizeEstimates.LAST_VALUE_KEY * messageCount);
+        }
+    }
+
+    /** Returns the audit event name. */
+    private static String auditEvent(Map<String, String> changes) {
+        if (!changes.containsKey("paused")) {
+            return "changed";
+        }
+        return changes.get("paused") == null ? "resumed" : "paused";
+    }
+
+    private DestinationProperties changed(DestinationKind kind, String name, Map<String, String> changes)
+            throws RequestRejectedException {
+        try {
+            return destinations.properties(name, kind == DestinationKind.TOPIC).with(changes);
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(ErrorCode.INVALID_PROPERTY, e.getMessage());
+        }
+    }
+
+    public void delete(AdminRequest request, DestinationKind kind, String name, boolean isForced)
+            throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, scope(kind, name));
+        long count = kind == DestinationKind.TOPIC
+                ? deleter.deleteTopic(requireTopic(name), isForced)
+                : deleter.deleteQueue(requireQueue(destinations, name), isForced);
+        request.permissions().audit("deleted", "destination", scope(kind, name), "messages", count);
+        request.respondWhenDurable(BulkResult.ofDeletion(count));
+    }
+}
