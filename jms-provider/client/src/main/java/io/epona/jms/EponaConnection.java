@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A JMS connection for all messaging domains. Any thread. */
-final class EponaConnection implements QueueConnection, TopicConnection, SessionOwnerConnection {
+sealed class EponaConnection implements QueueConnection, TopicConnection, SessionOwnerConnection permits EponaXAConnection {
     private static final String OBJECT_CLASSES_PROPERTY = "io.epona.jms.objectClasses";
 
     private final EponaRuntime runtime;
@@ -53,7 +53,8 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
     private final ConnectionConsumerSet connectionConsumers;
     private final ConnectionSessionSet sessions;
 
-    private EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
+    /** Connects to a broker. Blocks for at most the connect timeout per host. {@link #register} must follow. */
+    EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
             throws JMSException {
         this.runtime = runtime;
         this.failures = new ExceptionListenerDispatcher(runtime.client().platform());
@@ -71,21 +72,18 @@ final class EponaConnection implements QueueConnection, TopicConnection, Session
         runtime.threads().enter();
     }
 
-    /** Connects to a broker. Blocks for at most the connect timeout per host. */
-    static EponaConnection open(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
-            throws JMSException {
-        EponaConnection connection = new EponaConnection(target, runtime, domain);
+    /** Adds the connection to its runtime, and claims the URI's client id. Closes the connection if either fails. */
+    void register() throws JMSException {
         boolean isOpen = false;
         try {
-            runtime.add(connection);
-            if (target.uri().clientId() != null) {
-                connection.use();
+            runtime.add(this);
+            if (uri.clientId() != null) {
+                use();
             }
             isOpen = true;
-            return connection;
         } finally {
             if (!isOpen) {
-                connection.close();
+                close();
             }
         }
     }

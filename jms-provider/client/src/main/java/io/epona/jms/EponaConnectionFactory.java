@@ -160,18 +160,33 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     }
 
     private EponaConnection open(MessagingDomain domain) throws JMSException {
-        return open(credentials == null ? Credentials.ANONYMOUS : credentials, domain);
+        return open(defaultCredentials(), domain);
+    }
+
+    Credentials defaultCredentials() {
+        return credentials == null ? Credentials.ANONYMOUS : credentials;
     }
 
     private EponaConnection open(Credentials ofUser, MessagingDomain domain) throws JMSException {
-        BrokerUriAndCredentials target = new BrokerUriAndCredentials(effectiveUri(), ofUser);
-        return EponaConnection.open(target, runtime == null ? EponaRuntime.SHARED : runtime, domain);
+        EponaConnection connection = new EponaConnection(target(ofUser), effectiveRuntime(), domain);
+        connection.register();
+        return connection;
     }
 
-    private EponaUri effectiveUri() throws JMSException {
+    EponaXAConnection openXa(Credentials ofUser, MessagingDomain domain) throws JMSException {
+        EponaXAConnection connection = new EponaXAConnection(target(ofUser), effectiveRuntime(), domain);
+        connection.register();
+        return connection;
+    }
+
+    private EponaRuntime effectiveRuntime() {
+        return runtime == null ? EponaRuntime.SHARED : runtime;
+    }
+
+    private BrokerUriAndCredentials target(Credentials ofUser) throws JMSException {
         EponaUri parsed = parse(uri);
         try {
-            return parsed.withClientId(clientId).withSslContext(sslContext);
+            return new BrokerUriAndCredentials(parsed.withClientId(clientId).withSslContext(sslContext), ofUser);
         } catch (IllegalArgumentException e) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, e.getMessage());
         }

@@ -28,11 +28,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * The simplified API: a session on a connection that other contexts may share. The session is opened lazily, so that a
  * client id can be set first. The threading rules of a session apply.
  */
-final class EponaContext implements JMSContext {
+sealed class EponaContext implements JMSContext permits EponaXAContext {
     private final SharedJmsContextConnection shared;
     private final EponaConnection connection;
     private final int mode;
-    private final boolean isExternal;
     private final ReentrantLock lock = new ReentrantLock();
     /** Held while the session is opened. That blocks during an outage, which must not delay a close. */
     private final ReentrantLock opening = new ReentrantLock();
@@ -44,16 +43,6 @@ final class EponaContext implements JMSContext {
     private volatile boolean isAutoStarting = true;
 
     EponaContext(SharedJmsContextConnection shared, int mode) {
-        this(shared, mode, false);
-    }
-
-    /** Creates an XA context. */
-    static EponaContext external(SharedJmsContextConnection shared) {
-        return new EponaContext(shared, SESSION_TRANSACTED, true);
-    }
-
-    private EponaContext(SharedJmsContextConnection shared, int mode, boolean isExternal) {
-        this.isExternal = isExternal;
         this.shared = shared;
         this.connection = shared.connection();
         this.mode = mode;
@@ -88,9 +77,7 @@ final class EponaContext implements JMSContext {
             if (current != null) {
                 return current;
             }
-            EponaSession opened = isExternal
-                    ? connection.openXaSession(MessagingDomain.ANY)
-                    : connection.open(mode, MessagingDomain.ANY);
+            EponaSession opened = openSession(connection);
             try {
                 return adopt(opened);
             } catch (JMSException closed) {
@@ -100,6 +87,10 @@ final class EponaContext implements JMSContext {
         } finally {
             opening.unlock();
         }
+    }
+
+    EponaSession openSession(EponaConnection owner) throws JMSException {
+        return owner.open(mode, MessagingDomain.ANY);
     }
 
     /** Returns the session, after setting it to the given one, which may be null, if there is none yet. */
@@ -188,7 +179,7 @@ final class EponaContext implements JMSContext {
     @Override
     public void close() {
         UncheckedJmsCalls.run(() -> {
-            JmsSessionState open = openSession();
+            JmsSessionState open = sessionIfOpened();
             if (open != null) {
                 open.checkNotInListener("JMSContext.close");
                 open.closer().endListeners();
@@ -204,7 +195,7 @@ final class EponaContext implements JMSContext {
         });
     }
 
-    private JmsSessionState openSession() {
+    private JmsSessionState sessionIfOpened() {
         lock.lock();
         try {
             return session == null ? null : session.core();

@@ -43,8 +43,7 @@ public final class EponaJms {
      * @throws IllegalArgumentException if the connection is a wrapper or another provider's
      */
     public static boolean isConnected(Connection connection) {
-        Connection unwrapped = connection instanceof EponaXAConnection xa ? xa.connection() : connection;
-        if (unwrapped instanceof EponaConnection own) {
+        if (connection instanceof EponaConnection own) {
             return own.link().isConnected();
         }
         throw new IllegalArgumentException(

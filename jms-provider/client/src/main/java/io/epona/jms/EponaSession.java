@@ -35,13 +35,17 @@ import java.io.Serializable;
  * A JMS session for all messaging domains: creates messages, producers and consumers. Its state is in its {@link
  * JmsSessionState}.
  */
-final class EponaSession implements QueueSession, TopicSession {
+sealed class EponaSession implements QueueSession, TopicSession permits EponaXASession {
     private final JmsSessionState core;
     private final MessagingDomain domain;
 
     EponaSession(JmsSessionState core, MessagingDomain domain) {
         this.core = core;
         this.domain = domain;
+    }
+
+    MessagingDomain domain() {
+        return domain;
     }
 
     JmsSessionState core() {

@@ -1,5 +1,6 @@
 package io.epona.jms;
 
+import io.epona.jms.link.Credentials;
 import io.epona.protocol.EponaUri;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
@@ -130,32 +131,32 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
 
     @Override
     public XAConnection createXAConnection() throws JMSException {
-        return new EponaXAConnection((EponaConnection) plain.createConnection());
+        return plain.openXa(plain.defaultCredentials(), MessagingDomain.ANY);
     }
 
     @Override
     public XAConnection createXAConnection(String userName, String password) throws JMSException {
-        return new EponaXAConnection((EponaConnection) plain.createConnection(userName, password));
+        return plain.openXa(Credentials.of(userName, password), MessagingDomain.ANY);
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection() throws JMSException {
-        return new EponaXAConnection((EponaConnection) plain.createQueueConnection());
+        return plain.openXa(plain.defaultCredentials(), MessagingDomain.QUEUES);
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection(String userName, String password) throws JMSException {
-        return new EponaXAConnection((EponaConnection) plain.createQueueConnection(userName, password));
+        return plain.openXa(Credentials.of(userName, password), MessagingDomain.QUEUES);
     }
 
     @Override
     public XATopicConnection createXATopicConnection() throws JMSException {
-        return new EponaXAConnection((EponaConnection) plain.createTopicConnection());
+        return plain.openXa(plain.defaultCredentials(), MessagingDomain.TOPICS);
     }
 
     @Override
     public XATopicConnection createXATopicConnection(String userName, String password) throws JMSException {
-        return new EponaXAConnection((EponaConnection) plain.createTopicConnection(userName, password));
+        return plain.openXa(Credentials.of(userName, password), MessagingDomain.TOPICS);
     }
 
     @Override
@@ -219,7 +220,7 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
     }
 
     private static PoolableXAContext context(Connection connection) {
-        return new EponaXAContext(EponaContext.external(new SharedJmsContextConnection((EponaConnection) connection)));
+        return new EponaXAContext(new SharedJmsContextConnection((EponaConnection) connection));
     }
 
     @Override
