@@ -4,7 +4,6 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SessionTransport;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
@@ -44,9 +43,9 @@ public final class AdminRequestSender {
     /** Responses that carry data, by request number. */
     private final Map<Integer, Object> responses = new HashMap<>();
 
-    AdminRequestSender(ClientSessionContext context, RequestsAwaitingResponse requests, SessionTransport link) {
+    AdminRequestSender(ClientSessionLock monitor, RequestsAwaitingResponse requests, SessionTransport link) {
+        this.monitor = monitor;
         this.link = link;
-        this.monitor = context.monitor();
         this.requests = requests;
     }
 

@@ -1,5 +1,7 @@
 package io.epona.jms.link;
 
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.BrowseRequestSender;
@@ -15,7 +17,6 @@ import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.OutgoingFrame;
@@ -36,8 +37,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     private final XaSessionTransport link;
     private final long producerId;
+    private final int sessionNumber;
     private final ClientSessionLock monitor;
-    private final ClientSessionContext context;
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
     private final RequestsAwaitingResponse requests;
@@ -58,32 +59,30 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     private boolean isEnded;
 
-    ClientSession(XaSessionTransport link, ClientSessionContext context, long producerId, boolean isTransacted) {
+    ClientSession(XaSessionTransport link, int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, long producerId, boolean isTransacted) {
         this.link = link;
         this.producerId = producerId;
-        this.context = context;
-        int number = context.number();
-        monitor = context.monitor();
-        sends = new SendFlowControlWindow(context);
-        requests = new RequestsAwaitingResponse(context, () -> link.addRequest(number));
-        consumers = new SessionConsumerSet(context.writer());
-        acknowledgements = new AcknowledgementBatcher(context, consumers);
+        this.sessionNumber = sessionNumber;
+        this.monitor = monitor;
+        sends = new SendFlowControlWindow(sessionNumber, uri, writer, monitor);
+        requests = new RequestsAwaitingResponse(writer, monitor, () -> link.addRequest(sessionNumber));
+        consumers = new SessionConsumerSet(writer);
+        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, monitor, consumers);
         transaction = new LocalTransactionState(sends, consumers);
-        flow = new ConsumerFlowControl(context.writer(), consumers.fence());
-        ConsumerOpener consumerOpening = new ConsumerOpener(context, consumers, flow, requests, link::report);
-        branches = new SessionXaBranches(context, this, link, sends, consumers, acknowledgements, requests);
-        ClientSessionOpener opening = new ClientSessionOpener(
-                context, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
+        flow = new ConsumerFlowControl(writer, consumers.fence());
+        ConsumerOpener consumerOpening = new ConsumerOpener(sessionNumber, uri, writer, monitor, consumers, flow, requests, link::report);
+        branches = new SessionXaBranches(sessionNumber, uri, writer, monitor, this, link, sends, consumers, acknowledgements, requests);
+        ClientSessionOpener opening = new ClientSessionOpener(writer, monitor, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
         receiving =
-                new ClientSessionReceiver(context, link, consumers, flow, consumerOpening, acknowledgements, requests);
+                new ClientSessionReceiver(sessionNumber, uri, writer, monitor, link, consumers, flow, consumerOpening, acknowledgements, requests);
         transactions =
-                new SessionTransactionControl(context, this, sends, transaction, requests, receiving, isTransacted);
-        sender = new ClientSessionSender(context, this, link, sends, branches, transactions);
-        browsing = new BrowseRequestSender(context, requests);
-        administration = new AdminRequestSender(context, requests, link);
-        loader = new ServerSessionLoader(context, link, requests, receiving, flow);
+                new SessionTransactionControl(monitor, this, sends, transaction, requests, receiving, isTransacted);
+        sender = new ClientSessionSender(uri, writer, monitor, this, link, sends, branches, transactions);
+        browsing = new BrowseRequestSender(sessionNumber, uri, monitor, requests);
+        administration = new AdminRequestSender(monitor, requests, link);
+        loader = new ServerSessionLoader(writer, monitor, link, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
-        events = new ClientSessionEventHandler(context, openRequest.number(), producerId, sends, requests, opening);
+        events = new ClientSessionEventHandler(sessionNumber, uri, monitor, openRequest.number(), producerId, sends, requests, opening);
     }
 
     public ClientSessionLock monitor() {
@@ -142,7 +141,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     int number() {
-        return context.number();
+        return sessionNumber;
     }
 
     ClientSessionEventHandler events() {
@@ -225,18 +224,18 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     private void endAtBroker(CloseDeadline limit, boolean isConnectionClosing) {
         RequestsAwaitingResponse.Request last = null;
-        if (!transaction.isEmpty() && (context.phase().isLinked() || !isConnectionClosing)) {
+        if (!transaction.isEmpty() && (monitor.isLinked() || !isConnectionClosing)) {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
             last = requests.begin(
-                    number -> SessionRequestEncoder.closeSession(number, context.number()), this::release);
+                    number -> SessionRequestEncoder.closeSession(number, sessionNumber), this::release);
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
             // While disconnected there is no need to wait: the response would change nothing.
             RequestsAwaitingResponse.Request awaited = last;
-            monitor.awaitAnswer(() -> awaited.isComplete() || !context.phase().isOnLink(), limit, "sessionClose");
+            monitor.awaitAnswer(() -> awaited.isComplete() || !monitor.isOnLink(), limit, "sessionClose");
         }
         if (isConnectionClosing || monitor.hasFailed()) {
             release();
@@ -245,7 +244,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     /** Stops routing frames here and frees the buffers: the application may keep the session, if only through a message. */
     private void release() {
-        link.remove(context.number());
+        link.remove(sessionNumber);
         consumers.dropPrefetched();
         sends.log().trimBuffers();
         branches.work().trimBuffers();

@@ -3,7 +3,6 @@ package io.epona.jms.link;
 import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
@@ -16,7 +15,6 @@ final class ClientSessionEventHandler {
     /** One part in this many of the request timeout is reserved for the response. */
     private static final int ANSWER_PART = 8;
 
-    private final ClientSessionContext context;
     private final ClientSessionLock monitor;
     private final int openRequest;
     private final OutgoingFrame openFrame;
@@ -25,17 +23,16 @@ final class ClientSessionEventHandler {
     private final ClientSessionOpener opening;
 
     ClientSessionEventHandler(
-            ClientSessionContext context,
+            int sessionNumber, EponaUri uri, ClientSessionLock monitor,
             int openRequest,
             long producerId,
             SendFlowControlWindow sends,
             RequestsAwaitingResponse requests,
             ClientSessionOpener opening) {
-        this.context = context;
-        this.monitor = context.monitor();
+        this.monitor = monitor;
         this.openRequest = openRequest;
         this.openFrame = SessionRequestEncoder.openSession(
-                openRequest, context.number(), producerId, brokerSendTimeoutMs(context.uri()));
+                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri));
         this.sends = sends;
         this.requests = requests;
         this.opening = opening;
@@ -78,7 +75,7 @@ final class ClientSessionEventHandler {
     boolean isResumed() {
         monitor.lock();
         try {
-            return context.phase().isLinked() || monitor.hasFailed();
+            return monitor.isLinked() || monitor.hasFailed();
         } finally {
             monitor.unlock();
         }

@@ -1,14 +1,15 @@
 package io.epona.jms.link;
 
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.SessionPhase;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
-import io.epona.jms.session.SessionOpeningPhase.Phase;
 import io.epona.jms.xa.UnpreparedXaWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ import java.util.List;
  * resends the rest. Guarded by the session lock.
  */
 final class ClientSessionOpener {
-    private final ClientSessionContext context;
+    private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final SendFlowControlWindow sends;
     private final ConsumerOpener consumers;
     private final AcknowledgementBatcher acknowledgements;
@@ -28,14 +30,15 @@ final class ClientSessionOpener {
     private boolean isSessionAnswered;
 
     ClientSessionOpener(
-            ClientSessionContext context,
+            ClientFrameWriter writer, ClientSessionLock monitor,
             SendFlowControlWindow sends,
             ConsumerOpener consumers,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests,
             LocalTransactionState transaction,
             UnpreparedXaWork branches) {
-        this.context = context;
+        this.writer = writer;
+        this.monitor = monitor;
         this.sends = sends;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
@@ -46,11 +49,11 @@ final class ClientSessionOpener {
     }
 
     void onLost() {
-        context.phase().moveTo(Phase.UNLINKED);
+        monitor.moveTo(SessionPhase.UNLINKED);
         sends.onLost();
         consumers.onLost();
         branches.onLost();
-        context.monitor().setReachable(false);
+        monitor.setReachable(false);
     }
 
     /**
@@ -59,13 +62,13 @@ final class ClientSessionOpener {
      * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
      */
     void reopen(OutgoingFrame openSession, boolean isSameRun) {
-        context.phase().moveTo(Phase.OPENING);
+        monitor.moveTo(SessionPhase.OPENING);
         isSessionAnswered = false;
-        context.monitor().setReachable(true);
+        monitor.setReachable(true);
         if (!isSameRun) {
             sends.onBrokerRestarted();
         }
-        context.writer().write(openSession);
+        writer.write(openSession);
         consumers.reopen(isSameRun);
         acknowledgements.reopen();
     }
@@ -77,7 +80,7 @@ final class ClientSessionOpener {
     }
 
     private void proceed() {
-        if (context.phase().is(Phase.OPENING) && isSessionAnswered && consumers.isAnswered()) {
+        if (monitor.phase() == SessionPhase.OPENING && isSessionAnswered && consumers.isAnswered()) {
             // A commit is resent only once it is known that the session still owns all the deliveries in it.
             List<DeliveryLostInOutage> refused = new ArrayList<>(consumers.takeLostDeliveries());
             refused.removeIf(branches::onRefused);
@@ -89,18 +92,18 @@ final class ClientSessionOpener {
                 sends.prepareReplay();
             }
             branches.prepareReplay();
-            context.phase().moveTo(Phase.REPLAYING);
+            monitor.moveTo(SessionPhase.REPLAYING);
             replay();
         }
     }
 
     /** Continues the replay from where the credit ran out. */
     void replay() {
-        if (context.phase().is(Phase.REPLAYING) && sends.replay() && branches.replay()) {
-            context.phase().moveTo(Phase.LINKED);
+        if (monitor.phase() == SessionPhase.REPLAYING && sends.replay() && branches.replay()) {
+            monitor.moveTo(SessionPhase.LINKED);
             requests.replay();
-            context.monitor().signalResponse();
-            context.monitor().signalArrival();
+            monitor.signalResponse();
+            monitor.signalArrival();
         }
     }
 }

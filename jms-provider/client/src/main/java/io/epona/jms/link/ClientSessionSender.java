@@ -1,10 +1,11 @@
 package io.epona.jms.link;
 
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.receive.SessionTransport;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.xa.SessionXaBranches;
@@ -17,41 +18,43 @@ import jakarta.jms.JMSException;
  * its own. Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class ClientSessionSender {
-    private final ClientSessionContext context;
+    private final EponaUri uri;
+    private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final SessionXaBranches.Owner session;
     private final SessionTransport link;
     private final SendFlowControlWindow sends;
     private final SessionXaBranches branches;
     private final SessionTransactionControl transactions;
-    private final ClientSessionLock monitor;
     private final UnpreparedXaWork branchWork;
     private final boolean isTransacted;
     private final boolean isCompressing;
     private final int timeoutMs;
 
     ClientSessionSender(
-            ClientSessionContext context,
+            EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
             SessionXaBranches.Owner session,
             SessionTransport link,
             SendFlowControlWindow sends,
             SessionXaBranches branches,
             SessionTransactionControl transactions) {
-        this.context = context;
+        this.uri = uri;
+        this.writer = writer;
+        this.monitor = monitor;
         this.session = session;
         this.link = link;
         this.sends = sends;
         this.branches = branches;
         this.transactions = transactions;
-        this.monitor = context.monitor();
         this.branchWork = branches.work();
         this.isTransacted = transactions.isTransacted();
-        this.isCompressing = context.uri().isCompressing();
-        this.timeoutMs = context.uri().option(UriOption.SEND_TIMEOUT_MS);
+        this.isCompressing = uri.isCompressing();
+        this.timeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
     }
 
     /** See {@link UriOption#COMPLETION_BACKLOG_BYTES}. */
     public int completionBacklogLimit() {
-        return context.uri().option(UriOption.COMPLETION_BACKLOG_BYTES);
+        return uri.option(UriOption.COMPLETION_BACKLOG_BYTES);
     }
 
     /** How long a send may block under backpressure; 0 for no limit. */
@@ -61,7 +64,7 @@ public final class ClientSessionSender {
 
     /** Whether the URI asks for compression and the broker accepts it. */
     public boolean isCompressing() {
-        return isCompressing && context.writer().acceptsCompression();
+        return isCompressing && writer.acceptsCompression();
     }
 
     /**
@@ -95,7 +98,7 @@ public final class ClientSessionSender {
                 }
                 return 0;
             } else if (isPersistent
-                    || !context.phase().isLinked()
+                    || !monitor.isLinked()
                     || sends.needsConfirmation(destination, link.checksSends())) {
                 return sends.sendConfirmed(message, isAwaited);
             }

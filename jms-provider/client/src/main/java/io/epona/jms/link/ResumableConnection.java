@@ -1,13 +1,12 @@
 package io.epona.jms.link;
 
+import io.epona.protocol.UriOption;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
-import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
@@ -138,13 +137,7 @@ public final class ResumableConnection implements XaSessionTransport {
         int number = routes.nextSession();
         ClientSession session = new ClientSession(
                 this,
-                new ClientSessionContext(
-                        number,
-                        uri,
-                        writer,
-                        new ClientSessionLock(loop, runtime.platform()),
-                        new SessionOpeningPhase(number)),
-                newProducerId(),
+                number, uri, writer, new ClientSessionLock(loop, runtime.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)), newProducerId(),
                 isTransacted);
         try {
             execute(() -> lifecycle.add(number, session));

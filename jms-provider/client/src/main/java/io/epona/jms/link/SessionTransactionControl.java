@@ -7,7 +7,6 @@ import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.xa.SessionXaBranches;
@@ -20,35 +19,33 @@ import java.util.function.Function;
  * Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class SessionTransactionControl {
-    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
     private final SessionXaBranches.Owner session;
     private final SendFlowControlWindow sends;
     private final LocalTransactionState transaction;
     private final RequestsAwaitingResponse requests;
     private final ClientSessionReceiver receiving;
     private final boolean isTransacted;
-    private final ClientSessionLock monitor;
     private final ConsumerRollbackHandler recovery;
 
     /** Set while the application may still ask for the outcome of a commit that the broker has forgotten. */
     private ClientErrorCodeAndText forgottenCommit;
 
     SessionTransactionControl(
-            ClientSessionContext context,
+            ClientSessionLock monitor,
             SessionXaBranches.Owner session,
             SendFlowControlWindow sends,
             LocalTransactionState transaction,
             RequestsAwaitingResponse requests,
             ClientSessionReceiver receiving,
             boolean isTransacted) {
-        this.context = context;
+        this.monitor = monitor;
         this.session = session;
         this.sends = sends;
         this.transaction = transaction;
         this.requests = requests;
         this.receiving = receiving;
         this.isTransacted = isTransacted;
-        this.monitor = context.monitor();
         this.recovery = receiving.recovery();
     }
 
@@ -92,7 +89,7 @@ public final class SessionTransactionControl {
         try {
             session.checkNotEnded();
             throwIfRejected(transaction.awaitSettled(), rejection);
-            monitor.await(this::canCommit, context.responseWait(what));
+            monitor.await(this::canCommit, monitor.responseWait(what));
             // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
             session.checkNotEnded();
             throwIfRejected(transaction.rollbackCause(), rejection);
@@ -112,7 +109,7 @@ public final class SessionTransactionControl {
 
     /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
     private boolean canCommit() {
-        return context.phase().isLinked() || transaction.isEmpty() && !monitor.isFailedOrClosed();
+        return monitor.isLinked() || transaction.isEmpty() && !monitor.isFailedOrClosed();
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
@@ -144,7 +141,7 @@ public final class SessionTransactionControl {
         monitor.lock();
         try {
             session.checkNotEnded();
-            monitor.await(context.phase()::isLinked, context.responseWait("acknowledge"));
+            monitor.await(monitor::isLinked, monitor.responseWait("acknowledge"));
             session.checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
@@ -25,8 +25,9 @@ public final class AcknowledgementBatcher {
 
     private record Sent(long sequence, List<AckRange> ranges) {}
 
-    private final ClientSessionContext context;
+    private final int sessionNumber;
     private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final SessionConsumerSet consumers;
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
     private final Runnable beforeFlush = this::writeScheduled;
@@ -41,9 +42,10 @@ public final class AcknowledgementBatcher {
     /** The timer that requests a confirmation; null while there is none. */
     private Future<?> askTimer;
 
-    public AcknowledgementBatcher(ClientSessionContext context, SessionConsumerSet consumers) {
-        this.context = context;
-        this.writer = context.writer();
+    public AcknowledgementBatcher(int sessionNumber, ClientFrameWriter writer, ClientSessionLock monitor, SessionConsumerSet consumers) {
+        this.sessionNumber = sessionNumber;
+        this.writer = writer;
+        this.monitor = monitor;
         this.consumers = consumers;
     }
 
@@ -56,12 +58,12 @@ public final class AcknowledgementBatcher {
 
     /** Event loop, without the lock. */
     private void writeScheduled() {
-        context.monitor().lock();
+        monitor.lock();
         try {
             isScheduled = false;
             write();
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
@@ -85,7 +87,7 @@ public final class AcknowledgementBatcher {
     }
 
     private void add(List<AckRange> ranges) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         Sent sent = new Sent(++lastSequence, ranges);
         unconfirmed.add(sent);
         boolean isAwaited = false;
@@ -93,7 +95,7 @@ public final class AcknowledgementBatcher {
             unaskedDeliveries += range.to() - range.from() + 1;
             isAwaited |= range.consumer().isClosing();
         }
-        if (context.phase().isOnLink()) {
+        if (monitor.isOnLink()) {
             write(sent);
             if (isAwaited
                     || lastSequence - requestedSequence >= CONFIRM_FRAMES
@@ -120,12 +122,12 @@ public final class AcknowledgementBatcher {
 
     /** Event loop, without the lock. */
     private void askScheduled() {
-        context.monitor().lock();
+        monitor.lock();
         try {
             askTimer = null;
             requestConfirmation();
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
@@ -134,18 +136,18 @@ public final class AcknowledgementBatcher {
         if (lastSequence > requestedSequence) {
             requestedSequence = lastSequence;
             unaskedDeliveries = 0;
-            if (context.phase().isOnLink()) {
+            if (monitor.isOnLink()) {
                 writeConfirmationRequest();
             }
         }
     }
 
     private void writeConfirmationRequest() {
-        writer.write(SessionRequestEncoder.acknowledge(context.number(), lastSequence, List.of()));
+        writer.write(SessionRequestEncoder.acknowledge(sessionNumber, lastSequence, List.of()));
     }
 
     private void write(Sent sent) {
-        writer.write(SessionRequestEncoder.acknowledge(context.number(), sent.sequence, sent.ranges));
+        writer.write(SessionRequestEncoder.acknowledge(sessionNumber, sent.sequence, sent.ranges));
     }
 
     /** Resends the unconfirmed acknowledgements after a reconnect, then those marked since. */
@@ -173,7 +175,7 @@ public final class AcknowledgementBatcher {
     public boolean awaitConfirmed(CloseDeadline limit) {
         writeAndRequestConfirmation();
         long sequence = lastSequence;
-        return context.monitor()
+        return monitor
                 .awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, limit);
     }
 }

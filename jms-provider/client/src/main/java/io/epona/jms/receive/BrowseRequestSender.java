@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
+import io.epona.protocol.EponaUri;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
@@ -15,15 +15,17 @@ import java.util.Map;
 
 /** Sends the requests of a session's queue browsers. Any thread; blocking methods take the session lock themselves. */
 public final class BrowseRequestSender {
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final EponaUri uri;
     private final ClientSessionLock monitor;
     private final RequestsAwaitingResponse requests;
     /** The snapshots that await a response, by request number. */
     private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
 
-    public BrowseRequestSender(ClientSessionContext context, RequestsAwaitingResponse requests) {
-        this.context = context;
-        this.monitor = context.monitor();
+    public BrowseRequestSender(int sessionNumber, EponaUri uri, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
+        this.sessionNumber = sessionNumber;
+        this.uri = uri;
+        this.monitor = monitor;
         this.requests = requests;
     }
 
@@ -77,20 +79,20 @@ public final class BrowseRequestSender {
     }
 
     private int batchCount() {
-        return Math.max(1, context.uri().option(UriOption.PREFETCH_MESSAGES));
+        return Math.max(1, uri.option(UriOption.PREFETCH_MESSAGES));
     }
 
     private void fetch(BrowserSnapshot snapshot, int messages) throws JMSException {
         monitor.lock();
         try {
-            int bytes = Math.max(1, context.uri().option(UriOption.PREFETCH_BYTES));
+            int bytes = Math.max(1, uri.option(UriOption.PREFETCH_BYTES));
             RequestsAwaitingResponse.Request request = requests.begin(
                     number -> {
                         awaited.put(number, snapshot);
                         return snapshot.isOfQueue()
-                                ? SessionRequestEncoder.browse(number, context.number(), snapshot, messages, bytes)
+                                ? SessionRequestEncoder.browse(number, sessionNumber, snapshot, messages, bytes)
                                 : SessionRequestEncoder.browseSubscription(
-                                        number, context.number(), snapshot, messages, bytes);
+                                        number, sessionNumber, snapshot, messages, bytes);
                     },
                     () -> {});
             try {

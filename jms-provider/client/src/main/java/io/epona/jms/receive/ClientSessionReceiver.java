@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.RequestsAwaitingResponse;
@@ -24,10 +24,11 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     /** Above this many unconfirmed acknowledgements no credit is granted, since a resume must list them all. */
     private static final int UNCONFIRMED_LIMIT = Protocol.MAX_IN_FLIGHT / 2;
 
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final EponaUri uri;
+    private final ClientFrameWriter writer;
     private final ClientSessionLock monitor;
     private final SessionTransport link;
-    private final EponaUri uri;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final ConsumerOpener opening;
@@ -39,25 +40,26 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     private int lazyCount;
 
     public ClientSessionReceiver(
-            ClientSessionContext context,
+            int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
             SessionTransport link,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             ConsumerOpener opening,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
-        this.context = context;
-        this.monitor = context.monitor();
+        this.sessionNumber = sessionNumber;
+        this.uri = uri;
+        this.writer = writer;
+        this.monitor = monitor;
         this.link = link;
-        this.uri = context.uri();
         this.consumers = consumers;
         this.flow = flow;
         this.opening = opening;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.refetch = new MessageGroupRefetcher(context, consumers, flow, requests);
-        this.lifecycle = new ConsumerLifecycle(context, link, this, consumers, opening, acknowledgements, requests);
-        this.recovery = new ConsumerRollbackHandler(context, consumers, flow, acknowledgements, lifecycle);
+        this.refetch = new MessageGroupRefetcher(monitor, consumers, flow, requests);
+        this.lifecycle = new ConsumerLifecycle(uri, monitor, link, this, consumers, opening, acknowledgements, requests);
+        this.recovery = new ConsumerRollbackHandler(sessionNumber, monitor, consumers, flow, acknowledgements, lifecycle);
     }
 
     public ConsumerLifecycle lifecycle() {
@@ -70,7 +72,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
 
     @Override
     public int session() {
-        return context.number();
+        return sessionNumber;
     }
 
     /** Starts or stops delivery to the application. Takes the lock. */
@@ -123,9 +125,9 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
             }
             consumer.prefetch().onEmpty();
             if (mayFetch) {
-                consumer.prefetch().requestOne(consumer.number(), context.writer());
+                consumer.prefetch().requestOne(consumer.number(), writer);
             }
-            consumer.prefetch().reportStarved(consumer, context.writer());
+            consumer.prefetch().reportStarved(consumer, writer);
         }
         endBatch();
         return delivery;
@@ -140,15 +142,15 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     public void pollBroker(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
         assert monitor.isHeld();
         if (refetch.await() && flow.mayDeliver(consumer)) {
-            consumer.prefetch().requestOne(consumer.number(), context.writer());
+            consumer.prefetch().requestOne(consumer.number(), writer);
         }
         if (!hasNotWaited && !consumer.prefetch().isNone()
                 || !flow.mayDeliver(consumer)
-                || !context.phase().isLinked()
+                || !monitor.isLinked()
                 || link.protocolVersion() < Protocol.HOLD_VERSION) {
             return;
         }
-        consumer.prefetch().reportStarved(consumer, context.writer());
+        consumer.prefetch().reportStarved(consumer, writer);
         boolean endsCredit = consumer.prefetch().isNone();
         RequestsAwaitingResponse.Request request =
                 requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
@@ -160,7 +162,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
                 });
         CloseDeadline limit = link.closeDeadline();
         if (monitor.awaitAnswer(
-                () -> request.isComplete() || !context.phase().isLinked() || monitor.isFailedOrClosed(), limit)) {
+                () -> request.isComplete() || !monitor.isLinked() || monitor.isFailedOrClosed(), limit)) {
             return;
         } else if (limit.hasRequestTimedOut()) {
             // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
@@ -242,7 +244,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
 
     private void replenish(ClientConsumer consumer) {
         if (consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT) {
-            consumer.prefetch().replenish(consumer.number(), context.writer());
+            consumer.prefetch().replenish(consumer.number(), writer);
         }
     }
 
@@ -253,7 +255,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     public void expire(ClientConsumer consumer, InboundDelivery delivery) {
         assert monitor.isHeld();
         consumer.deliveries().expire(delivery);
-        context.writer().expired(consumer.number(), delivery.id());
+        writer.expired(consumer.number(), delivery.id());
     }
 
     /** Acknowledges a delivery without waiting; does nothing if it was requeued. Lock held. */

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionContext;
+import io.epona.protocol.EponaUri;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import jakarta.jms.JMSException;
@@ -10,31 +10,31 @@ import jakarta.jms.JMSException;
  * methods take the session lock themselves.
  */
 public final class ConsumerLifecycle {
-    private final ClientSessionContext context;
+    private final EponaUri uri;
+    private final ClientSessionLock monitor;
     private final SessionTransport link;
     private final ConsumerFrameHandler events;
     private final SessionConsumerSet consumers;
     private final ConsumerOpener opening;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
-    private final ClientSessionLock monitor;
 
     ConsumerLifecycle(
-            ClientSessionContext context,
+            EponaUri uri, ClientSessionLock monitor,
             SessionTransport link,
             ConsumerFrameHandler events,
             SessionConsumerSet consumers,
             ConsumerOpener opening,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
-        this.context = context;
+        this.uri = uri;
+        this.monitor = monitor;
         this.link = link;
         this.events = events;
         this.consumers = consumers;
         this.opening = opening;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.monitor = context.monitor();
     }
 
     /** Blocks until the broker has accepted the consumer. */
@@ -42,9 +42,9 @@ public final class ConsumerLifecycle {
         String what = "open consumer destination=" + source.destination() + " subscription=" + source.subscription();
         monitor.lock();
         ClientConsumer consumer = new ClientConsumer(
-                link.nextConsumer(), events, source, new PrefetchCredit(context.uri()), consumers.waiting());
+                link.nextConsumer(), events, source, new PrefetchCredit(uri), consumers.waiting());
         try {
-            monitor.await(() -> context.phase().isLinked() && !requests.isSealed(), context.responseWait(what));
+            monitor.await(() -> monitor.isLinked() && !requests.isSealed(), monitor.responseWait(what));
             consumers.add(consumer);
             link.add(consumer);
             opening.open(consumer);
@@ -87,7 +87,7 @@ public final class ConsumerLifecycle {
             }
             monitor.awaitAnswer(
                     () -> consumer.state() == ClientConsumer.State.CLOSED
-                            || !context.phase().isOnLink(),
+                            || !monitor.isOnLink(),
                     link.closeDeadline(),
                     "consumerClose");
         } finally {

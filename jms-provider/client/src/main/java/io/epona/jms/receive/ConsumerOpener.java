@@ -1,7 +1,9 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
 import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,7 +16,10 @@ public final class ConsumerOpener {
     /** The most deliveries listed per frame, so that one frame does not delay others for long. */
     private static final int PIECE_COUNT = 4_000;
 
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final EponaUri uri;
+    private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
@@ -25,12 +30,15 @@ public final class ConsumerOpener {
 
     /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpener(
-            ClientSessionContext context,
+            int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests,
             Consumer<ClientErrorCodeAndText> onConsumerLost) {
-        this.context = context;
+        this.sessionNumber = sessionNumber;
+        this.uri = uri;
+        this.writer = writer;
+        this.monitor = monitor;
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
@@ -75,7 +83,7 @@ public final class ConsumerOpener {
     }
 
     private void open(ClientConsumer consumer, boolean isResumed, boolean isHolding) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         RequestsAwaitingResponse.Request request = consumer.openRequest();
         if (request == null || request.isComplete()) {
             request = requests.addFrameless(() -> onAnswered(consumer));
@@ -85,12 +93,12 @@ public final class ConsumerOpener {
         DeliveriesReclaimedOnResume held =
                 isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
-        context.writer()
+        writer
                 .write(SessionRequestEncoder.openConsumer(
-                        request.number(), context.number(), consumer, context.uri(), isResumed, piece));
+                        request.number(), sessionNumber, consumer, uri, isResumed, piece));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
-            context.writer().write(SessionRequestEncoder.heldMore(consumer.number(), piece));
+            writer.write(SessionRequestEncoder.heldMore(consumer.number(), piece));
         }
     }
 
@@ -160,7 +168,7 @@ public final class ConsumerOpener {
         }
         flow.grant(consumer);
         consumer.arrived();
-        context.monitor().signalArrival();
+        monitor.signalArrival();
     }
 
     private void onRefused(ClientConsumer consumer, ClientErrorCodeAndText refusal) {
@@ -171,7 +179,7 @@ public final class ConsumerOpener {
         } else if (consumer.state() == ClientConsumer.State.OPEN) {
             consumer.fail(refusal);
             consumer.arrived();
-            context.monitor().signalArrival();
+            monitor.signalArrival();
             onConsumerLost.accept(refusal);
         }
     }

@@ -1,6 +1,5 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
 
@@ -9,25 +8,25 @@ import io.epona.jms.session.OutgoingFrame;
  * lock.
  */
 public final class ConsumerRollbackHandler {
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final ClientSessionLock monitor;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final AcknowledgementBatcher acknowledgements;
     private final ConsumerLifecycle lifecycle;
-    private final ClientSessionLock monitor;
 
     ConsumerRollbackHandler(
-            ClientSessionContext context,
+            int sessionNumber, ClientSessionLock monitor,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             AcknowledgementBatcher acknowledgements,
             ConsumerLifecycle lifecycle) {
-        this.context = context;
+        this.sessionNumber = sessionNumber;
+        this.monitor = monitor;
         this.consumers = consumers;
         this.flow = flow;
         this.acknowledgements = acknowledgements;
         this.lifecycle = lifecycle;
-        this.monitor = context.monitor();
     }
 
     /** Starts returning all unacknowledged deliveries; those that arrive from now on are dropped. Lock held. */
@@ -45,7 +44,7 @@ public final class ConsumerRollbackHandler {
     /** Builds the recover request, which reports what the application has received. Lock held. */
     public OutgoingFrame recoverFrame(int request) {
         assert monitor.isHeld();
-        return SessionRequestEncoder.recover(request, context.number(), consumers.deliveredRanges());
+        return SessionRequestEncoder.recover(request, sessionNumber, consumers.deliveredRanges());
     }
 
     /** Called once the broker has requeued the deliveries. Lock held. */

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import jakarta.jms.JMSException;
 
@@ -9,18 +9,18 @@ import jakarta.jms.JMSException;
  * session lock.
  */
 final class MessageGroupRefetcher {
-    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
     private final XaMessageGroupOrderGuard fence;
 
     MessageGroupRefetcher(
-            ClientSessionContext context,
+            ClientSessionLock monitor,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests) {
-        this.context = context;
+        this.monitor = monitor;
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
@@ -55,7 +55,7 @@ final class MessageGroupRefetcher {
                 flow.grant(each);
                 each.arrived();
             }
-            context.monitor().signalArrival();
+            monitor.signalArrival();
         }
     }
 
@@ -64,12 +64,12 @@ final class MessageGroupRefetcher {
         if (!fence.isDraining()) {
             return false;
         }
-        context.monitor()
+        monitor
                 .awaitUninterruptibly(
                         () -> !fence.isDraining()
-                                || !context.phase().isLinked()
-                                || context.monitor().isFailedOrClosed(),
-                        context.responseWait("return prefetched messages"));
+                                || !monitor.isLinked()
+                                || monitor.isFailedOrClosed(),
+                        monitor.responseWait("return prefetched messages"));
         return true;
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.Protocol;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * <p>Lock order: this session's monitor first and then, on the event loop, the target's.
  */
 public final class ServerSessionLoader {
-    private final ClientSessionContext context;
+    private final ClientFrameWriter writer;
     private final ClientSessionLock monitor;
     private final SessionTransport link;
     private final RequestsAwaitingResponse requests;
@@ -23,13 +23,13 @@ public final class ServerSessionLoader {
     private final ConsumerFlowControl flow;
 
     public ServerSessionLoader(
-            ClientSessionContext context,
+            ClientFrameWriter writer, ClientSessionLock monitor,
             SessionTransport link,
             RequestsAwaitingResponse requests,
             ClientSessionReceiver receiving,
             ConsumerFlowControl flow) {
-        this.context = context;
-        this.monitor = context.monitor();
+        this.writer = writer;
+        this.monitor = monitor;
         this.link = link;
         this.requests = requests;
         this.receiving = receiving;
@@ -39,10 +39,10 @@ public final class ServerSessionLoader {
     /** Whether there are messages to load now. Lock held. */
     public boolean isDue(ClientConsumer source) {
         assert monitor.isHeld();
-        if (!context.phase().isLinked() || !flow.mayDeliver(source)) {
+        if (!monitor.isLinked() || !flow.mayDeliver(source)) {
             return false;
         } else if (!source.deliveries().hasPrefetched()) {
-            source.prefetch().requestOne(source.number(), context.writer());
+            source.prefetch().requestOne(source.number(), writer);
             return false;
         }
         return true;

@@ -1,5 +1,7 @@
 package io.epona.jms.send;
 
+import io.epona.protocol.EponaUri;
+import io.epona.jms.session.SessionPhase;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.ClientConsumer;
@@ -7,11 +9,9 @@ import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
@@ -35,8 +35,9 @@ public final class SendFlowControlWindow {
             ErrorCode.OUTCOME_UNKNOWN,
             "outcome is unknown: the response was lost, and the broker no longer remembers it");
 
-    private final ClientSessionContext context;
+    private final int sessionNumber;
     private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
@@ -59,13 +60,14 @@ public final class SendFlowControlWindow {
     /** The shortest time for which one of this session's brokers remembers a lost producer. */
     private long retentionMs = Long.MAX_VALUE;
 
-    public SendFlowControlWindow(ClientSessionContext context) {
-        this.context = context;
-        this.writer = context.writer();
+    public SendFlowControlWindow(int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor) {
+        this.sessionNumber = sessionNumber;
+        this.writer = writer;
+        this.monitor = monitor;
         this.log = new UnconfirmedSendLog(
-                context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES),
-                new UnsettledSendClock(context.monitor()::nowNs));
-        this.sendTimeoutMs = context.uri().option(UriOption.SEND_TIMEOUT_MS);
+                uri.option(UriOption.TRANSACTION_REPLAY_BYTES),
+                new UnsettledSendClock(monitor::nowNs));
+        this.sendTimeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
     }
 
     public UnconfirmedSendLog log() {
@@ -74,7 +76,7 @@ public final class SendFlowControlWindow {
 
     /** Whether the session is connected and has credit. */
     public boolean hasRoom() {
-        return creditBytes > 0 && context.phase().isLinked();
+        return creditBytes > 0 && monitor.isLinked();
     }
 
     /**
@@ -83,10 +85,9 @@ public final class SendFlowControlWindow {
      * @param hasRoomHere whether the message may be buffered until the reconnect
      */
     public void awaitRoom(String destination, BooleanSupplier hasRoomHere) throws JMSException {
-        ClientSessionLock monitor = context.monitor();
         assert monitor.isHeld();
         monitor.await(
-                () -> hasRoom() || !context.phase().isLinked() && !monitor.hasFailed() && hasRoomHere.getAsBoolean(),
+                () -> hasRoom() || !monitor.isLinked() && !monitor.hasFailed() && hasRoomHere.getAsBoolean(),
                 new ClientSessionLock.Wait(
                         sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
     }
@@ -132,7 +133,7 @@ public final class SendFlowControlWindow {
 
     /** Sends a message without confirmation. */
     public void sendUnconfirmed(EncodedMessageSlice message) {
-        creditBytes -= writer.send(context.number(), false, 0, message, false);
+        creditBytes -= writer.send(sessionNumber, false, 0, message, false);
     }
 
     /**
@@ -142,7 +143,7 @@ public final class SendFlowControlWindow {
      */
     public long sendConfirmed(EncodedMessageSlice message, boolean isAwaited) {
         UnconfirmedSendOrCommit.Message sent = log.addSend(message);
-        if (context.phase().isLinked()) {
+        if (monitor.isLinked()) {
             write(sent, isAwaited);
         } else {
             offlineBufferBytes -= message.length();
@@ -153,7 +154,7 @@ public final class SendFlowControlWindow {
 
     public void sendTransacted(EncodedMessageSlice message) {
         int place = log.addTransacted(message);
-        if (context.phase().isLinked()) {
+        if (monitor.isLinked()) {
             writeTransacted(message, place);
         } else {
             sendLater(log.last());
@@ -162,14 +163,14 @@ public final class SendFlowControlWindow {
 
     /** Unsettled sends are replayed on the next link; if a replay is in progress, this one is appended to it. */
     private void sendLater(UnconfirmedSendOrCommit sent) {
-        if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
+        if (monitor.phase() == SessionPhase.REPLAYING) {
             toReplay.add(sent);
         }
     }
 
     /** Writes a message of a local transaction or an XA branch. */
     public void writeTransacted(EncodedMessageSlice message, long sequence) {
-        creditBytes -= writer.send(context.number(), true, sequence, message, false);
+        creditBytes -= writer.send(sessionNumber, true, sequence, message, false);
     }
 
     public boolean hasCredit() {
@@ -194,7 +195,7 @@ public final class SendFlowControlWindow {
     /** Blocks until the outcome is known. Returns the rejection, to one caller only, or null on success. */
     public ClientErrorCodeAndText awaitOutcome(long sequence, String what) throws JMSException {
         if (!log.isSettled(sequence)) {
-            context.monitor().await(() -> log.isSettled(sequence), context.outcomeWait(what));
+            monitor.await(() -> log.isSettled(sequence), monitor.outcomeWait(what));
         }
         return log.takeRejection(sequence);
     }
@@ -268,12 +269,12 @@ public final class SendFlowControlWindow {
     private void write(UnconfirmedSendOrCommit sent, boolean isAwaited) {
         if (sent instanceof UnconfirmedSendOrCommit.Message message) {
             EncodedMessageSlice bytes = message.piece().bytes();
-            creditBytes -= writer.send(context.number(), message.isTransacted(), message.sequence(), bytes, isAwaited);
+            creditBytes -= writer.send(sessionNumber, message.isTransacted(), message.sequence(), bytes, isAwaited);
             writtenTo = message.isTransacted() ? writtenTo : Math.max(writtenTo, message.sequence());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
             writtenTo = Math.max(writtenTo, commit.settledBy());
             OutgoingFrame frame = SessionRequestEncoder.commit(
-                    context.number(), commit.settledBy(), commit.sendCount(), commit.ranges());
+                    sessionNumber, commit.settledBy(), commit.sendCount(), commit.ranges());
             if (isAwaited) {
                 writer.writeAwaited(frame);
             } else {

@@ -13,13 +13,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The lock that guards a session, in both the protocol layer and the JMS API, and the conditions that its threads wait
- * on. It is held only briefly, and never while application code runs.
+ * The lock that guards a session, in both the protocol layer and the JMS API, with the session's phase on the link and
+ * the conditions that its threads wait on. It is held only briefly, and never while application code runs.
  */
 public final class ClientSessionLock {
     private static final long NO_LIMIT_NS = Long.MAX_VALUE;
 
     private final ClientLoop loop;
+    private final int sessionNumber;
+    private final int requestTimeoutMs;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition answered;
     private final Condition arrived;
@@ -28,14 +30,17 @@ public final class ClientSessionLock {
     /** The error for calls after the session was closed, which the broker may not know yet; null while it is open. */
     private ClientErrorCodeAndText closure;
 
+    private SessionPhase phase = SessionPhase.UNLINKED;
     private boolean isReachable;
     private long reachableSinceNs;
 
     /** When a large frame last made progress that this session's frames may be waiting for. */
     private volatile long progressNs;
 
-    public ClientSessionLock(ClientLoop loop, ClientPlatform platform) {
+    public ClientSessionLock(ClientLoop loop, ClientPlatform platform, int sessionNumber, int requestTimeoutMs) {
         this.loop = loop;
+        this.sessionNumber = sessionNumber;
+        this.requestTimeoutMs = requestTimeoutMs;
         answered = platform.newCondition(lock);
         arrived = platform.newCondition(lock);
         reachableSinceNs = loop.nowNs();
@@ -65,6 +70,16 @@ public final class ClientSessionLock {
         public static Wait unlimited(String what) {
             return new Wait(0, ErrorCode.OUTCOME_UNKNOWN, null, () -> what);
         }
+    }
+
+    /** A wait for the response to a repeatable request, or for a link to send it on. */
+    public Wait responseWait(String what) {
+        return new Wait(requestTimeoutMs, ErrorCode.OUTCOME_UNKNOWN, null, () -> what);
+    }
+
+    /** A wait for the confirmation of an operation that may have taken effect even if no confirmation arrives. */
+    public Wait outcomeWait(String what) {
+        return new Wait(requestTimeoutMs, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.OUTCOME_UNKNOWN, () -> what);
     }
 
     public void lock() {
@@ -108,6 +123,26 @@ public final class ClientSessionLock {
 
     public void signalResponse() {
         answered.signalAll();
+    }
+
+    public void moveTo(SessionPhase next) {
+        if (!phase.permits(next)) {
+            throw new IllegalStateException("illegal session phase transition: session=" + sessionNumber + " from=" + phase + " to=" + next);
+        }
+        phase = next;
+    }
+
+    public SessionPhase phase() {
+        return phase;
+    }
+
+    public boolean isLinked() {
+        return phase == SessionPhase.LINKED;
+    }
+
+    /** Whether the session's frames can be written to a link. */
+    public boolean isOnLink() {
+        return phase != SessionPhase.UNLINKED;
     }
 
     public void setReachable(boolean reachable) {

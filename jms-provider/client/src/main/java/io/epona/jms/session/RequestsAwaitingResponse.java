@@ -9,7 +9,8 @@ import java.util.function.IntSupplier;
 
 /** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
 public final class RequestsAwaitingResponse {
-    private final ClientSessionContext context;
+    private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
     private boolean isSealed;
@@ -17,8 +18,9 @@ public final class RequestsAwaitingResponse {
     private Request close;
 
     /** @param numbers supplies request numbers that are unique within the connection */
-    public RequestsAwaitingResponse(ClientSessionContext context, IntSupplier numbers) {
-        this.context = context;
+    public RequestsAwaitingResponse(ClientFrameWriter writer, ClientSessionLock monitor, IntSupplier numbers) {
+        this.writer = writer;
+        this.monitor = monitor;
         this.numbers = numbers;
     }
 
@@ -96,13 +98,13 @@ public final class RequestsAwaitingResponse {
     }
 
     private Request begin(IntFunction<OutgoingFrame> frame, Runnable onAnswer, boolean isAwaited) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         if (isSealed) {
             return new Request(0, null, onAnswer);
         }
         Request request = add(frame, onAnswer);
-        if (context.phase().isLinked()) {
-            request.write(context.writer(), isAwaited);
+        if (monitor.isLinked()) {
+            request.write(writer, isAwaited);
         }
         return request;
     }
@@ -114,7 +116,7 @@ public final class RequestsAwaitingResponse {
      * @param closeRequest null if the close of the connection closes the session
      */
     public void seal(Request closeRequest) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         isSealed = true;
         close = closeRequest;
     }
@@ -137,23 +139,23 @@ public final class RequestsAwaitingResponse {
 
     /** Blocks until the request has succeeded or was rejected. */
     public void await(Request request, String what) throws JMSException {
-        context.monitor().await(request::isComplete, context.responseWait(what));
+        monitor.await(request::isComplete, monitor.responseWait(what));
     }
 
     /** Like {@link #await}, but ignores interrupts. */
     public void awaitUninterruptibly(Request request, String what) throws JMSException {
-        context.monitor().awaitUninterruptibly(request::isComplete, context.responseWait(what));
+        monitor.awaitUninterruptibly(request::isComplete, monitor.responseWait(what));
     }
 
     /** Completes a request. A response to a request that is no longer pending is ignored. */
     public void complete(int number, ClientErrorCodeAndText refusal) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         Request request = open.remove(number);
         if (request != null) {
             request.isComplete = true;
             request.rejection = refusal;
             request.onAnswer.run();
-            context.monitor().signalResponse();
+            monitor.signalResponse();
         }
     }
 
@@ -166,7 +168,7 @@ public final class RequestsAwaitingResponse {
     public void replay() {
         for (Request request : List.copyOf(open.values())) {
             if (request.frame != null) {
-                request.write(context.writer(), false);
+                request.write(writer, false);
             }
         }
     }

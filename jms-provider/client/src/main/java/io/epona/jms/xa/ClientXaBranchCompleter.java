@@ -73,7 +73,7 @@ final class ClientXaBranchCompleter {
         } catch (JMSException e) {
             LOG.warn(
                     "session cleanup failed after XA branch completed: session={}",
-                    participants.context().number(),
+                    participants.sessionNumber(),
                     e);
         } finally {
             if (wasInterrupted) {
@@ -90,7 +90,7 @@ final class ClientXaBranchCompleter {
             boolean isBehind = false;
             for (SessionXaBranches each : participants) {
                 // On a shared socket, frame order saves a round trip. That does not hold after an outage.
-                parts += each.awaitParts(xid, attempt == 1 ? requester.context() : null);
+                parts += each.awaitParts(xid, attempt == 1 ? requester.writer() : null);
                 isBehind |= attempt == 1 && each.ends().hasOpen();
             }
             // The broker may still have the parts of failed sessions, unless it was restarted.

@@ -1,12 +1,13 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
+import io.epona.jms.session.SessionPhase;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
-import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
@@ -27,7 +28,9 @@ import javax.transaction.xa.XAResource;
  */
 public final class SessionXaBranches {
     private final XaParticipantRegistry shared;
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final Owner owner;
     private final XaSessionTransport link;
     private final SessionConsumerSet consumers;
@@ -65,7 +68,7 @@ public final class SessionXaBranches {
     }
 
     public SessionXaBranches(
-            ClientSessionContext context,
+            int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
             Owner owner,
             XaSessionTransport link,
             SendFlowControlWindow sends,
@@ -73,16 +76,18 @@ public final class SessionXaBranches {
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
         this.shared = link.sharedBranches();
-        this.context = context;
+        this.sessionNumber = sessionNumber;
+        this.writer = writer;
+        this.monitor = monitor;
         this.owner = owner;
         this.link = link;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.ended = new EndedXaBranchParts(consumers.fence());
-        this.work = new UnpreparedXaWork(context, sends, ended);
-        this.ends = new XaEndRequestTracker(context, requests);
-        this.exchange = new XaRequestSender(context, owner, requests, ends);
+        this.work = new UnpreparedXaWork(sessionNumber, uri, writer, monitor, sends, ended);
+        this.ends = new XaEndRequestTracker(uri, writer, monitor, requests);
+        this.exchange = new XaRequestSender(sessionNumber, monitor, owner, requests, ends);
     }
 
     public UnpreparedXaWork work() {
@@ -110,31 +115,31 @@ public final class SessionXaBranches {
      * @throws jakarta.jms.TransactionRolledBackException if so
      */
     public void checkBranchNotEnded() throws JMSException {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         stranded.check();
     }
 
     /** Whether {@link #checkBranchNotEnded} throws. Lock held. */
     public boolean isBranchEndedElsewhere() {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         return stranded.isBlocked();
     }
 
     /** Stops {@link #checkBranchNotEnded} from throwing. */
     public void forgetEndedBranch() {
-        context.monitor().lock();
+        monitor.lock();
         try {
             if (stranded.unblock()) {
                 owner.wakeConsumers();
             }
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     /** A message listener of the session has returned. Lock held. */
     public void onListenerReturned() {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         stranded.onListenerReturned();
     }
 
@@ -146,20 +151,20 @@ public final class SessionXaBranches {
      */
     public void start(BranchXid xid, BranchStart kind, long timeoutMs, boolean inListener)
             throws JMSException, XAException {
-        context.monitor().lock();
+        monitor.lock();
         try {
             checkStart(xid, kind);
-            context.monitor().await(context.phase()::isLinked, context.responseWait("start branch xid=" + xid));
+            monitor.await(monitor::isLinked, monitor.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
             RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {});
             work.setCurrent(new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, request));
-            context.writer().writeAwaited(XaRequestEncoder.start(context.number(), work.current()));
+            writer.writeAwaited(XaRequestEncoder.start(sessionNumber, work.current()));
             boolean isGranted = false;
             try {
                 requests.await(request, "start branch xid=" + xid);
                 exchange.takeResponse(request).check();
-                context.monitor().checkAlive();
+                monitor.checkAlive();
                 isGranted = true;
             } finally {
                 if (!request.isComplete()) {
@@ -175,7 +180,7 @@ public final class SessionXaBranches {
                 owner.wakeConsumers();
             }
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
@@ -184,7 +189,7 @@ public final class SessionXaBranches {
         // Nobody waits for either response, so one completed request serves as both.
         requests.complete(part.startRequest().number(), null);
         part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());
-        if (!context.monitor().isFailedOrClosed()) {
+        if (!monitor.isFailedOrClosed()) {
             writeEnd(part);
         }
     }
@@ -211,7 +216,7 @@ public final class SessionXaBranches {
      * early: then the call that completes the branch waits for that.
      */
     public void end(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
-        context.monitor().lock();
+        monitor.lock();
         try {
             boolean isEarly = false;
             SessionXaBranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
@@ -236,7 +241,7 @@ public final class SessionXaBranches {
                 work.setCurrent(null);
                 if (kind != BranchEnd.SUSPEND) {
                     stranded.onEnded(xid);
-                    context.monitor().signalArrival();
+                    monitor.signalArrival();
                 }
             }
             writeEnd(part);
@@ -244,14 +249,14 @@ public final class SessionXaBranches {
                 awaitEnd(part);
             }
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     private void writeEnd(SessionXaBranchPart part) {
-        if (context.phase().isLinked()) {
-            part.setEndLink(context.writer().writeAwaited(XaRequestEncoder.end(context.number(), part)));
-        } else if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
+        if (monitor.isLinked()) {
+            part.setEndLink(writer.writeAwaited(XaRequestEncoder.end(sessionNumber, part)));
+        } else if (monitor.phase() == SessionPhase.REPLAYING) {
             work.addEndToReplay(part);
         }
     }
@@ -281,33 +286,32 @@ public final class SessionXaBranches {
      * Blocks until the session is connected and the broker has its parts of the branch, or will receive them before the
      * next frame of another session.
      *
-     * @param requester that other session; null if the broker must already have the parts
+     * @param requester that other session's writer; null if the broker must already have the parts
      * @return the number of parts, 0 if the session has failed
      */
-    int awaitParts(BranchXid xid, ClientSessionContext requester) throws JMSException {
-        context.monitor().lock();
+    int awaitParts(BranchXid xid, ClientFrameWriter requester) throws JMSException {
+        monitor.lock();
         try {
             List<SessionXaBranchPart> parts = ended.of(xid);
             if (!parts.isEmpty()) {
-                ClientSessionLock monitor = context.monitor();
                 monitor.awaitUninterruptibly(
-                        () -> context.phase().isLinked() && ends.haveReachedBroker(parts, requester)
+                        () -> monitor.isLinked() && ends.haveReachedBroker(parts, requester)
                                 || monitor.hasFailed(),
-                        context.responseWait("resume branch xid=" + xid));
+                        monitor.responseWait("resume branch xid=" + xid));
             }
-            return context.monitor().hasFailed() ? 0 : parts.size();
+            return monitor.hasFailed() ? 0 : parts.size();
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     /** Called before a request that may prepare or commit the branch is sent. */
     void onCompletionRequested(BranchXid xid) {
-        context.monitor().lock();
+        monitor.lock();
         try {
-            ended.of(xid).forEach(part -> part.onCompletionRequested(context.monitor()::nowNs));
+            ended.of(xid).forEach(part -> part.onCompletionRequested(monitor::nowNs));
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
@@ -321,22 +325,22 @@ public final class SessionXaBranches {
      * @return whether the session is replaying, so that the work may still reach the broker later
      */
     boolean dropForRollback(BranchXid xid) throws XAException {
-        context.monitor().lock();
+        monitor.lock();
         try {
             if (work.current() != null && work.current().xid().equals(xid)) {
                 throw XaResponse.failure(
                         XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
             }
             drop(xid);
-            return context.phase().is(SessionOpeningPhase.Phase.REPLAYING);
+            return monitor.phase() == SessionPhase.REPLAYING;
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     /** Deregisters a failed session, whose unprepared work can no longer be replayed. Lock held. */
     public void abandon() {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         List<BranchXid> parts = new ArrayList<>();
         ended.forEach(part -> parts.add(part.xid()));
         if (work.current() != null) {
@@ -350,23 +354,27 @@ public final class SessionXaBranches {
         owner.onBranchCompleted(isUndone);
     }
 
-    ClientSessionContext context() {
-        return context;
+    int sessionNumber() {
+        return sessionNumber;
+    }
+
+    ClientFrameWriter writer() {
+        return writer;
     }
 
     /** Whether the connection has failed permanently. */
     public boolean hasFailed() {
-        context.monitor().lock();
+        monitor.lock();
         try {
-            return context.monitor().hasFailed();
+            return monitor.hasFailed();
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     /** Called when the branch is prepared or completed. */
     void settle(BranchXid xid, boolean isCommitted) {
-        context.monitor().lock();
+        monitor.lock();
         try {
             drop(xid);
             if (isCommitted) {
@@ -376,13 +384,13 @@ public final class SessionXaBranches {
                 owner.wakeConsumers();
             }
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     /** Forgets the branch's parts, which need no replay any more. Lock held. */
     private void drop(BranchXid xid) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         suspended.remove(xid);
         work.drop(xid);
         owner.forgetSettled();

@@ -1,11 +1,13 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
+import io.epona.jms.session.SessionPhase;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.EncodedMessageSlice;
-import io.epona.jms.session.SessionOpeningPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.UriOption;
 
@@ -14,7 +16,7 @@ import io.epona.protocol.UriOption;
  * so that it can be replayed after a reconnect. Guarded by the session lock.
  */
 public final class UnpreparedXaWork {
-    private final ClientSessionContext context;
+    private final ClientSessionLock monitor;
     private final SendFlowControlWindow sends;
     private final EndedXaBranchParts ended;
     private final XaBranchResender replay;
@@ -24,12 +26,12 @@ public final class UnpreparedXaWork {
     private final ResendBufferArena chunks = new ResendBufferArena();
     private SessionXaBranchPart current;
 
-    UnpreparedXaWork(ClientSessionContext context, SendFlowControlWindow sends, EndedXaBranchParts ended) {
-        this.context = context;
+    UnpreparedXaWork(int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, SendFlowControlWindow sends, EndedXaBranchParts ended) {
+        this.monitor = monitor;
         this.sends = sends;
         this.ended = ended;
-        this.replay = new XaBranchResender(context, sends);
-        this.replayLimit = context.uri().option(UriOption.TRANSACTION_REPLAY_BYTES);
+        this.replay = new XaBranchResender(sessionNumber, writer, sends);
+        this.replayLimit = uri.option(UriOption.TRANSACTION_REPLAY_BYTES);
     }
 
     /** Null while the session is not associated with a branch. */
@@ -43,7 +45,7 @@ public final class UnpreparedXaWork {
 
     /** Whether the session is associated with a branch. Lock held. */
     public boolean isActive() {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         return current != null && current.startRequest().isComplete();
     }
 
@@ -57,7 +59,7 @@ public final class UnpreparedXaWork {
      * checked that there is credit or buffer space.
      */
     public void send(EncodedMessageSlice message) {
-        assert context.monitor().isHeld();
+        assert monitor.isHeld();
         boolean isKept = current.canKeep(message.length(), replayLimit);
         current.countSend(message.length());
         if (isKept) {
@@ -66,9 +68,9 @@ public final class UnpreparedXaWork {
             current.sends().forEach(chunks::release);
             current.sends().clear();
         }
-        if (context.phase().isLinked()) {
+        if (monitor.isLinked()) {
             sends.writeTransacted(message, current.sendCount());
-        } else if (context.phase().is(SessionOpeningPhase.Phase.REPLAYING)) {
+        } else if (monitor.phase() == SessionPhase.REPLAYING) {
             replay.addLastSend(current);
         }
     }

@@ -1,19 +1,21 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientSessionContext;
 import io.epona.jms.session.OutgoingFrame;
 import java.util.ArrayDeque;
 
 /** Resends a session's unprepared XA work, in order, on a new link. Guarded by the session lock. */
 final class XaBranchResender {
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final ClientFrameWriter writer;
     private final SendFlowControlWindow sends;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
-    XaBranchResender(ClientSessionContext context, SendFlowControlWindow sends) {
-        this.context = context;
+    XaBranchResender(int sessionNumber, ClientFrameWriter writer, SendFlowControlWindow sends) {
+        this.sessionNumber = sessionNumber;
+        this.writer = writer;
         this.sends = sends;
     }
 
@@ -30,7 +32,7 @@ final class XaBranchResender {
             addEnd(part);
             return;
         }
-        steps.add(new Step(XaRequestEncoder.start(context.number(), part), null, 0));
+        steps.add(new Step(XaRequestEncoder.start(sessionNumber, part), null, 0));
         for (int i = 0; i < part.sends().size(); i++) {
             steps.add(new Step(null, part.sends().get(i), i + 1));
         }
@@ -46,7 +48,7 @@ final class XaBranchResender {
 
     /** Appends the end of a part, which may have happened during the replay. */
     void addEnd(SessionXaBranchPart part) {
-        steps.add(new Step(XaRequestEncoder.end(context.number(), part), null, 0));
+        steps.add(new Step(XaRequestEncoder.end(sessionNumber, part), null, 0));
     }
 
     /** Continues as far as the credit allows; returns whether the replay is complete. */
@@ -57,7 +59,7 @@ final class XaBranchResender {
             }
             steps.poll();
             if (next.message() == null) {
-                context.writer().write(next.frame());
+                writer.write(next.frame());
             } else {
                 sends.writeTransacted(next.message().bytes(), next.sequence());
             }

@@ -1,6 +1,8 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.protocol.EponaUri;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
@@ -13,21 +15,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * reports the same errors. Guarded by the session lock, except {@link #hasOpen}.
  */
 final class XaEndRequestTracker {
-    private final ClientSessionContext context;
+    private final ClientFrameWriter writer;
+    private final ClientSessionLock monitor;
     private final RequestsAwaitingResponse requests;
     private final boolean areEarly;
     /** The request numbers of unanswered early ends. */
     private final Set<Integer> open = ConcurrentHashMap.newKeySet();
 
-    XaEndRequestTracker(ClientSessionContext context, RequestsAwaitingResponse requests) {
-        this.context = context;
+    XaEndRequestTracker(EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
+        this.writer = writer;
+        this.monitor = monitor;
         this.requests = requests;
-        this.areEarly = context.uri().option(UriOption.EARLY_BRANCH_ENDS) == 1;
+        this.areEarly = uri.option(UriOption.EARLY_BRANCH_ENDS) == 1;
     }
 
     /** Whether an end of this kind need not wait for its response. */
     boolean isEarly(BranchEnd kind) {
-        return areEarly && kind == BranchEnd.SUCCESS && !context.monitor().isFailedOrClosed();
+        return areEarly && kind == BranchEnd.SUCCESS && !monitor.isFailedOrClosed();
     }
 
     /** Registers an end request; the caller writes its frame. */
@@ -54,18 +58,18 @@ final class XaEndRequestTracker {
     /**
      * Whether the broker has the parts, or will receive them before another session's next frame.
      *
-     * @param requester that other session, null for none
+     * @param requester that other session's writer, null for none
      */
-    boolean haveReachedBroker(List<SessionXaBranchPart> parts, ClientSessionContext requester) {
+    boolean haveReachedBroker(List<SessionXaBranchPart> parts, ClientFrameWriter requester) {
         return parts.stream().allMatch(part -> hasReachedBroker(part, requester));
     }
 
-    private boolean hasReachedBroker(SessionXaBranchPart part, ClientSessionContext requester) {
+    private boolean hasReachedBroker(SessionXaBranchPart part, ClientFrameWriter requester) {
         boolean isAnswered = !isOpen(part.endRequest().number());
         return isAnswered
                 || requester != null
-                        && (requester.writer() == context.writer()
-                                        && context.writer().isInOrder()
-                                || requester.writer().isOrderedAfter(part.endLink()));
+                        && (requester == writer
+                                        && writer.isInOrder()
+                                || requester.isOrderedAfter(part.endLink()));
     }
 }

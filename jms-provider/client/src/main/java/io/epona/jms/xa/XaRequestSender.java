@@ -1,6 +1,6 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientSessionContext;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
@@ -12,7 +12,8 @@ import javax.transaction.xa.XAException;
 
 /** Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any thread. */
 public final class XaRequestSender {
-    private final ClientSessionContext context;
+    private final int sessionNumber;
+    private final ClientSessionLock monitor;
     private final SessionXaBranches.Owner owner;
     private final RequestsAwaitingResponse requests;
     private final XaEndRequestTracker ends;
@@ -20,11 +21,12 @@ public final class XaRequestSender {
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
 
     XaRequestSender(
-            ClientSessionContext context,
+            int sessionNumber, ClientSessionLock monitor,
             SessionXaBranches.Owner owner,
             RequestsAwaitingResponse requests,
             XaEndRequestTracker ends) {
-        this.context = context;
+        this.sessionNumber = sessionNumber;
+        this.monitor = monitor;
         this.owner = owner;
         this.requests = requests;
         this.ends = ends;
@@ -32,29 +34,29 @@ public final class XaRequestSender {
 
     /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
     XaResponse request(BranchVerb verb, BranchXid xid, int parts) throws JMSException {
-        context.monitor().lock();
+        monitor.lock();
         try {
             owner.checkNotEnded();
             RequestsAwaitingResponse.Request request = requests.beginAwaited(
-                    number -> XaRequestEncoder.complete(number, context.number(), verb, xid, parts));
+                    number -> XaRequestEncoder.complete(number, sessionNumber, verb, xid, parts));
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     List<XaBranchInfo> list(boolean isAll) throws JMSException {
-        context.monitor().lock();
+        monitor.lock();
         try {
             owner.checkNotEnded();
             RequestsAwaitingResponse.Request request =
-                    requests.call(number -> XaRequestEncoder.list(number, context.number(), isAll), "list branches");
+                    requests.call(number -> XaRequestEncoder.list(number, sessionNumber, isAll), "list branches");
             request.throwIfRejected();
             List<XaBranchInfo> listing = listings.remove(request.number());
             return listing == null ? List.of() : listing;
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
@@ -67,24 +69,24 @@ public final class XaRequestSender {
     // Called by the event loop; these methods take the lock
 
     public void onResponse(int request, int code, String text) {
-        context.monitor().lock();
+        monitor.lock();
         try {
             if (requests.isPending(request) && !ends.isOpen(request)) {
                 answers.put(request, new XaResponse(code, text));
             }
             requests.complete(request, null);
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 
     public void onListed(int request, List<XaBranchInfo> branches) {
-        context.monitor().lock();
+        monitor.lock();
         try {
             listings.put(request, branches);
             requests.complete(request, null);
         } finally {
-            context.monitor().unlock();
+            monitor.unlock();
         }
     }
 }
