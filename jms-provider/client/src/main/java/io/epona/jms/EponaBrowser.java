@@ -1,5 +1,8 @@
 package io.epona.jms;
 
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.BrowserSnapshot;
+import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
@@ -43,12 +46,14 @@ final class EponaBrowser implements QueueBrowser {
     @Override
     public Enumeration<Message> getEnumeration() throws JMSException {
         checkOpen();
-        return new BrowserEnumeration(
-                this, session, session.protocolSession().browsing().snapshot(queue.name(), selector));
+        BrowserSnapshot snapshot = session.protocolSession().browsing().snapshot(queue.name(), selector);
+        return new BrowserEnumeration(() -> isClosed ? null : fetch(snapshot));
     }
 
-    boolean isClosed() {
-        return isClosed;
+    private Message fetch(BrowserSnapshot snapshot) throws JMSException {
+        session.checkOpen();
+        InboundDelivery delivery = session.protocolSession().browsing().next(snapshot);
+        return delivery == null ? null : session.decodeBrowsed(delivery);
     }
 
     private void checkOpen() throws JMSException {

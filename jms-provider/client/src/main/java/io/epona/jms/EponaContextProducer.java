@@ -7,7 +7,6 @@ import io.epona.jms.message.EponaMapMessage;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.message.EponaTextMessage;
-import io.epona.jms.message.JmsMessageFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Destination;
@@ -27,7 +26,7 @@ final class EponaContextProducer implements JMSProducer {
     private final JmsSessionState session;
     private final EponaProducer producer;
     /** Holds the properties and headers, with the type conversions of a message. */
-    private final EponaMessage template = JmsMessageFactory.empty();
+    private final EponaMessage template = new EponaMessage();
 
     private SendOptions options = SendOptions.DEFAULT;
     private CompletionListener listener;
@@ -70,13 +69,13 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public JMSProducer send(Destination destination, String body) {
-        EponaTextMessage message = JmsMessageFactory.text();
+        EponaTextMessage message = new EponaTextMessage();
         return run(() -> message.setText(body)).send(destination, message);
     }
 
     @Override
     public JMSProducer send(Destination destination, Map<String, Object> body) {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
         return run(() -> {
                     if (body != null) {
                         for (Map.Entry<String, Object> entry : body.entrySet()) {
@@ -89,7 +88,7 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public JMSProducer send(Destination destination, byte[] body) {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         return run(() -> {
                     if (body != null) {
                         message.writeBytes(body);
@@ -100,7 +99,7 @@ final class EponaContextProducer implements JMSProducer {
 
     @Override
     public JMSProducer send(Destination destination, Serializable body) {
-        EponaObjectMessage message = JmsMessageFactory.object();
+        EponaObjectMessage message = new EponaObjectMessage();
         return run(() -> message.setObject(body)).send(destination, message);
     }
 

@@ -1,11 +1,14 @@
 package io.epona.jms;
 
+import io.epona.jms.message.EponaBytesMessage;
+import io.epona.jms.message.EponaStreamMessage;
+import io.epona.jms.message.EponaMapMessage;
+import io.epona.jms.message.EponaMessage;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.message.EponaTextMessage;
-import io.epona.jms.message.JmsMessageFactory;
 import io.epona.jms.receive.SubscriptionOptions;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Destination;
@@ -55,31 +58,31 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     @Override
     public BytesMessage createBytesMessage() throws JMSException {
         core.checkOpen();
-        return JmsMessageFactory.bytes();
+        return new EponaBytesMessage();
     }
 
     @Override
     public MapMessage createMapMessage() throws JMSException {
         core.checkOpen();
-        return JmsMessageFactory.map();
+        return new EponaMapMessage();
     }
 
     @Override
     public Message createMessage() throws JMSException {
         core.checkOpen();
-        return JmsMessageFactory.empty();
+        return new EponaMessage();
     }
 
     @Override
     public ObjectMessage createObjectMessage() throws JMSException {
         core.checkOpen();
-        return JmsMessageFactory.object();
+        return new EponaObjectMessage();
     }
 
     @Override
     public ObjectMessage createObjectMessage(Serializable object) throws JMSException {
         core.checkOpen();
-        EponaObjectMessage message = JmsMessageFactory.object();
+        EponaObjectMessage message = new EponaObjectMessage();
         message.setObject(object);
         return message;
     }
@@ -87,19 +90,19 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     @Override
     public StreamMessage createStreamMessage() throws JMSException {
         core.checkOpen();
-        return JmsMessageFactory.stream();
+        return new EponaStreamMessage();
     }
 
     @Override
     public TextMessage createTextMessage() throws JMSException {
         core.checkOpen();
-        return JmsMessageFactory.text();
+        return new EponaTextMessage();
     }
 
     @Override
     public TextMessage createTextMessage(String text) throws JMSException {
         core.checkOpen();
-        EponaTextMessage message = JmsMessageFactory.text();
+        EponaTextMessage message = new EponaTextMessage();
         message.setText(text);
         return message;
     }

@@ -4,7 +4,6 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaTextMessage;
 import io.epona.jms.message.JmsMessageEncoder;
-import io.epona.jms.message.JmsMessageFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeDecoder;
@@ -177,7 +176,7 @@ public final class FakeBroker implements AutoCloseable {
 
     static byte[] encoded(String text) {
         try {
-            EponaTextMessage message = JmsMessageFactory.text();
+            EponaTextMessage message = new EponaTextMessage();
             message.setText(text);
             message.setJMSDestination(new EponaQueue("orders"));
             message.setJMSDeliveryMode(DeliveryMode.PERSISTENT);

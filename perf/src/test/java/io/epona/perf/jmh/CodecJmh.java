@@ -6,7 +6,6 @@ import io.epona.jms.message.EponaBytesMessage;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.message.JmsMessageEncoder;
-import io.epona.jms.message.JmsMessageFactory;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -38,7 +37,7 @@ public class CodecJmh {
 
     private final JmsMessageEncoder encoder = new JmsMessageEncoder();
     private final JmsMessageDecoder decoder = new JmsMessageDecoder();
-    private final EponaBytesMessage message = JmsMessageFactory.bytes();
+    private final EponaBytesMessage message = new EponaBytesMessage();
     private NioBuffer buffer;
     private byte[] encoded;
 

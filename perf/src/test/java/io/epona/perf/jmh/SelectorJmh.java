@@ -6,7 +6,6 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaTextMessage;
 import io.epona.jms.message.JmsMessageEncoder;
-import io.epona.jms.message.JmsMessageFactory;
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -44,7 +43,7 @@ public class SelectorJmh {
 
     private final NioBuffer encoded = NioBuffer.growable(CAPACITY);
     private final JmsMessageEncoder encoder = new JmsMessageEncoder();
-    private final EponaTextMessage message = JmsMessageFactory.text();
+    private final EponaTextMessage message = new EponaTextMessage();
     private MessageSelector selector;
     private int length;
 

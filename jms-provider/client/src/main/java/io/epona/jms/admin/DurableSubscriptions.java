@@ -1,5 +1,9 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.message.JmsMessageDecoder;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.BrowserSnapshot;
+import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.link.ClientSession;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
@@ -78,8 +82,16 @@ public final class DurableSubscriptions {
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
         requests.requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
-        return new SubscriptionMessageEnumeration(
-                session.browsing(), session.browsing().subscriptionSnapshot(clientId, name, selector));
+        BrowserSnapshot snapshot = session.browsing().subscriptionSnapshot(clientId, name, selector);
+        JmsMessageDecoder decoder = new JmsMessageDecoder();
+        return new BrowserEnumeration(() -> {
+            InboundDelivery delivery = session.browsing().next(snapshot);
+            if (delivery == null) {
+                return null;
+            }
+            byte[] encoded = delivery.takeMessage();
+            return decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
+        });
     }
 
     /**

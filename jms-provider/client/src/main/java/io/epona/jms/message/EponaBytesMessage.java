@@ -30,7 +30,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     private int position;
     private boolean isReadable;
 
-    EponaBytesMessage() {}
+    public EponaBytesMessage() {}
 
     @Override
     public long getBodyLength() throws JMSException {

@@ -15,7 +15,7 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     private Map<String, Object> values = new LinkedHashMap<>();
 
-    EponaMapMessage() {}
+    public EponaMapMessage() {}
 
     @Override
     public boolean getBoolean(String name) throws JMSException {

@@ -43,7 +43,7 @@ public sealed class EponaMessage implements Message
     private boolean isBodyReadOnly;
     private MessageAcknowledgeCallback acknowledger;
 
-    EponaMessage() {}
+    public EponaMessage() {}
 
     /** Called by the delivering session to set the action of {@link #acknowledge}; null for none. */
     public final void acknowledgeWith(MessageAcknowledgeCallback newAcknowledger) {

@@ -23,7 +23,7 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
     /** Null if the object was set in this process. */
     private DeserializationFilter filter;
 
-    EponaObjectMessage() {}
+    public EponaObjectMessage() {}
 
     /** Creates a message for the decoder to fill. */
     EponaObjectMessage(DeserializationFilter filter) {

@@ -25,7 +25,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     /** How many bytes of the current byte array value have been read; negative if none. */
     private int pieceOffset = NO_PIECE;
 
-    EponaStreamMessage() {}
+    public EponaStreamMessage() {}
 
     @Override
     public boolean readBoolean() throws JMSException {

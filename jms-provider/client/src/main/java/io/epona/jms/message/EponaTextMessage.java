@@ -11,7 +11,7 @@ public final class EponaTextMessage extends EponaMessage implements TextMessage 
 
     private String text;
 
-    EponaTextMessage() {}
+    public EponaTextMessage() {}
 
     @Override
     public String getText() {

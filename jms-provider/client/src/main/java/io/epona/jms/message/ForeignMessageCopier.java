@@ -55,7 +55,7 @@ public final class ForeignMessageCopier {
 
     private static EponaMessage copyBody(Message foreign) throws JMSException {
         if (foreign instanceof TextMessage text) {
-            EponaTextMessage copy = JmsMessageFactory.text();
+            EponaTextMessage copy = new EponaTextMessage();
             copy.setText(text.getText());
             return copy;
         } else if (foreign instanceof BytesMessage bytes) {
@@ -65,15 +65,15 @@ public final class ForeignMessageCopier {
         } else if (foreign instanceof StreamMessage stream) {
             return copyStream(stream);
         } else if (foreign instanceof ObjectMessage object) {
-            EponaObjectMessage copy = JmsMessageFactory.object();
+            EponaObjectMessage copy = new EponaObjectMessage();
             copy.setObject(object.getObject());
             return copy;
         }
-        return JmsMessageFactory.empty();
+        return new EponaMessage();
     }
 
     private static EponaMessage copyBytes(BytesMessage foreign) throws JMSException {
-        EponaBytesMessage copy = JmsMessageFactory.bytes();
+        EponaBytesMessage copy = new EponaBytesMessage();
         foreign.reset();
         byte[] piece = new byte[(int) Math.max(1, Math.min(PIECE_LENGTH, foreign.getBodyLength()))];
         for (int length = foreign.readBytes(piece); length > 0; length = foreign.readBytes(piece)) {
@@ -84,7 +84,7 @@ public final class ForeignMessageCopier {
     }
 
     private static EponaMessage copyMap(MapMessage foreign) throws JMSException {
-        EponaMapMessage copy = JmsMessageFactory.map();
+        EponaMapMessage copy = new EponaMapMessage();
         for (Enumeration<?> names = foreign.getMapNames(); names.hasMoreElements(); ) {
             String name = (String) names.nextElement();
             copy.setObject(name, foreign.getObject(name));
@@ -93,7 +93,7 @@ public final class ForeignMessageCopier {
     }
 
     private static EponaMessage copyStream(StreamMessage foreign) throws JMSException {
-        EponaStreamMessage copy = JmsMessageFactory.stream();
+        EponaStreamMessage copy = new EponaStreamMessage();
         foreign.reset();
         try {
             while (true) {

@@ -110,13 +110,6 @@ final class PrefetchBuffer {
         }
     }
 
-    void keepFirst(int limit) {
-        if (count > limit) {
-            int[] left = {limit};
-            keepIf(delivery -> left[0]-- > 0);
-        }
-    }
-
     /** Returns up to this many deliveries from the head. */
     List<InboundDelivery> first(int limit) {
         List<InboundDelivery> found = new ArrayList<>(Math.min(limit, count));

@@ -94,7 +94,7 @@ class ConversionTableTest {
     @Test
     void shouldConvertNullLikeValueOf() throws JMSException {
         checkNull(withEntry(null), ConversionTableTest::readEntry);
-        checkNull(JmsMessageFactory.map(), ConversionTableTest::readEntry);
+        checkNull(new EponaMapMessage(), ConversionTableTest::readEntry);
         checkNull(MessageRoundTrip.received(withEntry(null)), ConversionTableTest::readEntry);
         for (String type : List.of("byte", "char", "float")) {
             checkNullElement(type);
@@ -131,19 +131,19 @@ class ConversionTableTest {
     }
 
     private static EponaMessage withProperty(Object value) throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         message.setObjectProperty("name", value);
         return message;
     }
 
     private static EponaMapMessage withEntry(Object value) throws JMSException {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
         message.setObject("name", value);
         return message;
     }
 
     private static EponaStreamMessage withElement(Object value) throws JMSException {
-        EponaStreamMessage message = JmsMessageFactory.stream();
+        EponaStreamMessage message = new EponaStreamMessage();
         message.writeObject(value);
         message.reset();
         return message;

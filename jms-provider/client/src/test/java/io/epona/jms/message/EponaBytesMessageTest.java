@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class EponaBytesMessageTest {
     private static EponaBytesMessage bytes(int... values) throws JMSException {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         for (int value : values) {
             message.writeByte((byte) value);
         }
@@ -30,7 +30,7 @@ class EponaBytesMessageTest {
     }
 
     private static EponaBytesMessage everyKind() throws JMSException {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         message.writeBoolean(true);
         message.writeByte((byte) -2);
         message.writeByte((byte) -2);
@@ -89,7 +89,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldWriteEveryObjectifiedPrimitive() throws JMSException {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         for (Object value : new Object[] {true, (byte) 1, (short) 2, 'c', 3, 4L, 5f, 6d}) {
             message.writeObject(value);
         }
@@ -108,7 +108,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldBeWriteOnlyUntilResetAndReadOnlyUntilCleared() throws JMSException {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         message.writeInt(1);
         assertThrows(MessageNotReadableException.class, message::readInt);
         assertThrows(MessageNotReadableException.class, message::readUTF);
@@ -132,7 +132,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldStayWritableWhenItIsSent() throws JMSException {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         message.writeByte((byte) 1);
         EponaBytesMessage first = MessageRoundTrip.received(message);
         message.writeByte((byte) 2);
@@ -155,7 +155,7 @@ class EponaBytesMessageTest {
         assertThrows(MessageEOFException.class, message::readBoolean);
         assertThrows(
                 MessageEOFException.class,
-                () -> MessageRoundTrip.received(JmsMessageFactory.bytes()).readByte());
+                () -> MessageRoundTrip.received(new EponaBytesMessage()).readByte());
     }
 
     @Test
@@ -181,7 +181,7 @@ class EponaBytesMessageTest {
         message.reset();
         assertEquals(5, message.readBytes(new byte[6]));
         assertEquals(-1, message.readBytes(new byte[6]));
-        assertEquals(-1, MessageRoundTrip.received(JmsMessageFactory.bytes()).readBytes(new byte[6]));
+        assertEquals(-1, MessageRoundTrip.received(new EponaBytesMessage()).readBytes(new byte[6]));
     }
 
     @Test
@@ -191,7 +191,7 @@ class EponaBytesMessageTest {
         assertThrows(IndexOutOfBoundsException.class, () -> readable.readBytes(new byte[2], -1));
         assertEquals(1, readable.readByte());
 
-        EponaBytesMessage writable = JmsMessageFactory.bytes();
+        EponaBytesMessage writable = new EponaBytesMessage();
         assertThrows(IndexOutOfBoundsException.class, () -> writable.writeBytes(new byte[2], 1, 2));
         assertThrows(NullPointerException.class, () -> writable.writeObject(null));
         assertThrows(NullPointerException.class, () -> writable.writeBytes(null));
@@ -204,7 +204,7 @@ class EponaBytesMessageTest {
 
     @Test
     void shouldOfferItsBodyAsAnArrayAndResetTheMessage() throws JMSException {
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         message.writeBytes(new byte[] {1, 2});
 
         byte[] body = message.getBody(byte[].class);
@@ -215,14 +215,14 @@ class EponaBytesMessageTest {
         assertEquals(1, message.readByte());
         assertFalse(message.isBodyAssignableTo(Serializable.class));
         assertThrows(MessageFormatException.class, () -> message.getBody(String.class));
-        assertNull(JmsMessageFactory.bytes().getBody(byte[].class));
+        assertNull(new EponaBytesMessage().getBody(byte[].class));
     }
 
     @Test
     void shouldCarryMegabytes() throws JMSException {
         byte[] content = new byte[5_000_003];
         new Random(1).nextBytes(content);
-        EponaBytesMessage message = JmsMessageFactory.bytes();
+        EponaBytesMessage message = new EponaBytesMessage();
         message.writeBytes(content);
 
         assertArrayEquals(

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.NullAndEmptySource;
 class EponaMapMessageTest {
     @Test
     void shouldCarryEveryKindOfValue() throws JMSException {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
         message.setBoolean("a boolean", true);
         message.setByte("byte", Byte.MAX_VALUE);
         message.setShort("short", Short.MAX_VALUE);
@@ -59,7 +59,7 @@ class EponaMapMessageTest {
     @ParameterizedTest
     @NullAndEmptySource
     void shouldRejectAnEntryWithoutAName(String name) throws JMSException {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
 
         assertThrows(IllegalArgumentException.class, () -> message.setInt(name, 1));
         assertThrows(IllegalArgumentException.class, () -> message.setObject(name, null));
@@ -70,7 +70,7 @@ class EponaMapMessageTest {
 
     @Test
     void shouldBeReadOnlyAfterReceiptUntilCleared() throws JMSException {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
         message.setInt("a", 1);
         EponaMapMessage received = MessageRoundTrip.received(message);
 
@@ -88,7 +88,7 @@ class EponaMapMessageTest {
     @Test
     void shouldCopyArraysInAndOut() throws JMSException {
         byte[] array = {1};
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
         message.setBytes("a", array);
         message.setObject("b", array);
         array[0] = 2;
@@ -102,7 +102,7 @@ class EponaMapMessageTest {
 
     @Test
     void shouldRejectValuesOfOtherClasses() {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
 
         assertThrows(MessageFormatException.class, () -> message.setObject("a", new Object()));
         assertThrows(IndexOutOfBoundsException.class, () -> message.setBytes("a", new byte[1], 0, 2));
@@ -110,7 +110,7 @@ class EponaMapMessageTest {
 
     @Test
     void shouldOfferItsBodyAsAMap() throws JMSException {
-        EponaMapMessage message = JmsMessageFactory.map();
+        EponaMapMessage message = new EponaMapMessage();
         message.setInt("a", 1);
         EponaMapMessage received = MessageRoundTrip.received(message);
 

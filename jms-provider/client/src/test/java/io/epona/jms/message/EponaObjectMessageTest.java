@@ -39,7 +39,7 @@ class EponaObjectMessageTest {
     record Order(String id, int count) implements Serializable {}
 
     private static EponaObjectMessage object(Serializable object) throws JMSException {
-        EponaObjectMessage message = JmsMessageFactory.object();
+        EponaObjectMessage message = new EponaObjectMessage();
         message.setObject(object);
         return message;
     }
@@ -135,7 +135,7 @@ class EponaObjectMessageTest {
     @Test
     void shouldCarryNull() throws JMSException {
         assertNull(MessageRoundTrip.received(object(null)).getObject());
-        assertNull(JmsMessageFactory.object().getObject());
+        assertNull(new EponaObjectMessage().getObject());
     }
 
     @Test

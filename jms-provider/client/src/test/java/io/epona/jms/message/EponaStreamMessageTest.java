@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class EponaStreamMessageTest {
     private static EponaStreamMessage stream(Object... values) throws JMSException {
-        EponaStreamMessage message = JmsMessageFactory.stream();
+        EponaStreamMessage message = new EponaStreamMessage();
         for (Object value : values) {
             message.writeObject(value);
         }
@@ -25,7 +25,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldCarryEveryKindOfValue() throws JMSException {
-        EponaStreamMessage message = JmsMessageFactory.stream();
+        EponaStreamMessage message = new EponaStreamMessage();
         message.writeBoolean(true);
         message.writeByte(Byte.MIN_VALUE);
         message.writeShort(Short.MIN_VALUE);
@@ -143,7 +143,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldRejectValuesOfOtherClasses() {
-        EponaStreamMessage message = JmsMessageFactory.stream();
+        EponaStreamMessage message = new EponaStreamMessage();
 
         assertThrows(MessageFormatException.class, () -> message.writeObject(new Object()));
         assertThrows(IndexOutOfBoundsException.class, () -> message.writeBytes(new byte[1], 1, 1));
@@ -151,7 +151,7 @@ class EponaStreamMessageTest {
 
     @Test
     void shouldNotBeAssignableToAnyBodyType() throws JMSException {
-        for (EponaStreamMessage message : new EponaStreamMessage[] {stream(1), JmsMessageFactory.stream()}) {
+        for (EponaStreamMessage message : new EponaStreamMessage[] {stream(1), new EponaStreamMessage()}) {
             assertFalse(message.isBodyAssignableTo(Object.class));
             assertThrows(MessageFormatException.class, () -> message.getBody(Object.class));
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EponaTextMessageTest {
     private static EponaTextMessage text(String text) throws JMSException {
-        EponaTextMessage message = JmsMessageFactory.text();
+        EponaTextMessage message = new EponaTextMessage();
         message.setText(text);
         return message;
     }
@@ -81,11 +81,11 @@ class EponaTextMessageTest {
     @Test
     void shouldOfferNoBodyAsAnyType() throws JMSException {
         for (EponaMessage message : new EponaMessage[] {
-            JmsMessageFactory.text(),
-            JmsMessageFactory.empty(),
-            JmsMessageFactory.bytes(),
-            JmsMessageFactory.map(),
-            JmsMessageFactory.object()
+            new EponaTextMessage(),
+            new EponaMessage(),
+            new EponaBytesMessage(),
+            new EponaMapMessage(),
+            new EponaObjectMessage()
         }) {
             assertNull(MessageRoundTrip.received(message).getBody(Integer.class));
             assertTrue(MessageRoundTrip.received(message).isBodyAssignableTo(Integer.class));

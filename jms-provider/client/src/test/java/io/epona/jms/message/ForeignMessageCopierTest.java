@@ -76,7 +76,7 @@ class ForeignMessageCopierTest {
     void shouldCopyMegabytesOfBytes() throws JMSException {
         byte[] content = new byte[3_000_001];
         new Random(2).nextBytes(content);
-        EponaBytesMessage original = JmsMessageFactory.bytes();
+        EponaBytesMessage original = new EponaBytesMessage();
         original.writeBytes(content);
 
         EponaMessage copy = ForeignMessageCopier.copyOf(foreign(original));
@@ -87,22 +87,22 @@ class ForeignMessageCopierTest {
     @Test
     void shouldCopyEmptyBodies() throws JMSException {
         for (EponaMessage original : List.of(
-                JmsMessageFactory.text(),
-                JmsMessageFactory.bytes(),
-                JmsMessageFactory.map(),
-                JmsMessageFactory.object(),
-                JmsMessageFactory.empty())) {
+                new EponaTextMessage(),
+                new EponaBytesMessage(),
+                new EponaMapMessage(),
+                new EponaObjectMessage(),
+                new EponaMessage())) {
             assertNull(ForeignMessageCopier.copyOf(foreign(original)).getBody(Object.class));
         }
         EponaStreamMessage stream =
-                (EponaStreamMessage) ForeignMessageCopier.copyOf(foreign(JmsMessageFactory.stream()));
+                (EponaStreamMessage) ForeignMessageCopier.copyOf(foreign(new EponaStreamMessage()));
         stream.reset();
         assertThrows(MessageEOFException.class, stream::readObject);
     }
 
     @Test
     void shouldOmitProviderSpecificContent() throws JMSException {
-        EponaMessage original = JmsMessageFactory.empty();
+        EponaMessage original = new EponaMessage();
         original.setStringProperty("JMSXGroupID", "group");
         original.setIntProperty("JMS_Other_Flag", 1);
         Destination foreignDestination = new Destination() {};
@@ -129,13 +129,13 @@ class ForeignMessageCopierTest {
                 1);
 
         assertThrows(
-                JMSException.class, () -> ForeignMessageCopier.copyOf(foreign(JmsMessageFactory.empty(), overridden)));
+                JMSException.class, () -> ForeignMessageCopier.copyOf(foreign(new EponaMessage(), overridden)));
     }
 
     @Test
     void shouldSetTheHeadersOfTheSendOnTheForeignMessage() throws JMSException {
         EponaMessage sent = SampleMessages.all().get("headers-and-properties");
-        EponaMessage behind = JmsMessageFactory.text();
+        EponaMessage behind = new EponaTextMessage();
         behind.setJMSReplyTo(new EponaTopic("own"));
 
         ForeignMessageCopier.copySendHeaders(sent, foreign(behind));

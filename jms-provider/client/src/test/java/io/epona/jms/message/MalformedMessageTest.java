@@ -37,7 +37,7 @@ class MalformedMessageTest {
         for (String kind : new String[] {"map", "stream"}) {
             byte[] values = encodedBody(SampleMessages.all().get(kind));
             for (int length = 1; length < values.length; length++) {
-                EponaStreamMessage message = JmsMessageFactory.stream();
+                EponaStreamMessage message = new EponaStreamMessage();
                 message.receive(ByteArraySlice.EMPTY, new ByteArraySlice(values, 0, length), 1);
 
                 JMSException refused = assertThrows(JMSException.class, message::readObject);
@@ -124,7 +124,7 @@ class MalformedMessageTest {
 
     @Test
     void shouldRejectOtherTemplatesSchemasAndShortBlocks() throws JMSException {
-        byte[] encoded = MessageRoundTrip.encoded(JmsMessageFactory.empty());
+        byte[] encoded = MessageRoundTrip.encoded(new EponaMessage());
         for (int at : new int[] {0, 2, 4}) {
             byte[] bytes = encoded.clone();
             bytes[at]--;
@@ -134,7 +134,7 @@ class MalformedMessageTest {
 
     @Test
     void shouldRejectUnknownKindsAndPriorities() throws JMSException {
-        byte[] encoded = MessageRoundTrip.encoded(JmsMessageFactory.empty());
+        byte[] encoded = MessageRoundTrip.encoded(new EponaMessage());
         for (int at = 8 + 2; at < 8 + 6; at++) {
             for (int value : new int[] {10, 254, 255}) {
                 byte[] bytes = encoded.clone();

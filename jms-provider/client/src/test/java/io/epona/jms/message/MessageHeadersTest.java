@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageHeadersTest {
     @Test
     void shouldStartWithTheDefaultsOfTheSpecification() {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
 
         assertEquals(DeliveryMode.PERSISTENT, message.getJMSDeliveryMode());
         assertEquals(4, message.getJMSPriority());
@@ -37,7 +37,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldCarryEveryHeader() throws JMSException {
-        EponaMessage sent = JmsMessageFactory.empty();
+        EponaMessage sent = new EponaMessage();
         sent.setJMSDestination(new EponaQueue("orders"));
         sent.setJMSReplyTo(new EponaTopic("replies.\uD83D\uDE00"));
         sent.setJMSMessageID("ID:7");
@@ -65,7 +65,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldDistinguishAbsentFromEmpty() throws JMSException {
-        EponaMessage sent = JmsMessageFactory.empty();
+        EponaMessage sent = new EponaMessage();
         sent.setJMSType("");
         sent.setJMSCorrelationID("");
 
@@ -74,8 +74,8 @@ class MessageHeadersTest {
         assertEquals("", received.getJMSType());
         assertEquals("", received.getJMSCorrelationID());
         assertNull(received.getJMSMessageID());
-        assertNull(MessageRoundTrip.received(JmsMessageFactory.empty()).getJMSType());
-        assertNull(MessageRoundTrip.received(JmsMessageFactory.empty()).getJMSCorrelationIDAsBytes());
+        assertNull(MessageRoundTrip.received(new EponaMessage()).getJMSType());
+        assertNull(MessageRoundTrip.received(new EponaMessage()).getJMSCorrelationIDAsBytes());
         assertNull(received.getJMSReplyTo());
     }
 
@@ -83,7 +83,7 @@ class MessageHeadersTest {
     @ValueSource(ints = {0, 1, 127, 128, 129, 65_534})
     void shouldCarryTextOfAnyLength(int length) throws JMSException {
         for (String text : new String[] {"a".repeat(length), "a".repeat(Math.max(0, length - 2)) + "é"}) {
-            EponaMessage sent = JmsMessageFactory.empty();
+            EponaMessage sent = new EponaMessage();
             sent.setJMSType(text);
 
             assertEquals(text, MessageRoundTrip.received(sent).getJMSType());
@@ -93,7 +93,7 @@ class MessageHeadersTest {
     @Test
     void shouldKeepACorrelationIdInBytes() throws JMSException {
         byte[] id = {0, -1, (byte) 0xC3, 4};
-        EponaMessage sent = JmsMessageFactory.empty();
+        EponaMessage sent = new EponaMessage();
         sent.setJMSCorrelationIDAsBytes(id);
         id[0] = 9;
 
@@ -112,7 +112,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldBeWritableAfterReceipt() throws JMSException {
-        EponaMessage received = MessageRoundTrip.received(JmsMessageFactory.empty());
+        EponaMessage received = MessageRoundTrip.received(new EponaMessage());
 
         received.setJMSType("other");
         received.setJMSPriority(0);
@@ -123,7 +123,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldReportRedelivery() throws JMSException {
-        byte[] encoded = MessageRoundTrip.encoded(JmsMessageFactory.empty());
+        byte[] encoded = MessageRoundTrip.encoded(new EponaMessage());
 
         assertFalse(MessageRoundTrip.decoded(encoded, 1).getJMSRedelivered());
         assertTrue(MessageRoundTrip.decoded(encoded, 2).getJMSRedelivered());
@@ -132,7 +132,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldShareTheDestinationAmongMessagesOfAQueue() throws JMSException {
-        EponaMessage sent = JmsMessageFactory.empty();
+        EponaMessage sent = new EponaMessage();
         sent.setJMSDestination(new EponaQueue("orders"));
         byte[] encoded = MessageRoundTrip.encoded(sent);
         sent.setJMSDestination(new EponaTopic("orders"));
@@ -149,7 +149,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldRejectDestinationsOfOtherProviders() throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         Destination foreign = new Destination() {};
 
         assertThrows(InvalidDestinationException.class, () -> message.setJMSReplyTo(foreign));
@@ -159,7 +159,7 @@ class MessageHeadersTest {
 
     @Test
     void shouldRefuseToEncodeAPriorityOutOfRange() {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         for (int priority : new int[] {-1, 10}) {
             message.setJMSPriority(priority);
             assertThrows(JMSException.class, () -> MessageRoundTrip.encoded(message));
@@ -169,7 +169,7 @@ class MessageHeadersTest {
     @Test
     void shouldAcknowledgeThroughTheSessionIfThereIsOne() throws JMSException {
         AtomicInteger count = new AtomicInteger();
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
 
         message.acknowledge();
         message.acknowledgeWith(count::incrementAndGet);

@@ -30,9 +30,9 @@ class MessageLimitsTest {
     void shouldSendTheLongestMessageAndNoneLonger() throws JMSException {
         for (int excess = -1; excess <= 1; excess++) {
             int length = Protocol.MAX_MESSAGE_LENGTH - OVERHEAD + excess;
-            EponaBytesMessage bytes = JmsMessageFactory.bytes();
+            EponaBytesMessage bytes = new EponaBytesMessage();
             bytes.writeBytes(new byte[length]);
-            EponaTextMessage text = JmsMessageFactory.text();
+            EponaTextMessage text = new EponaTextMessage();
             text.setText("x".repeat(length));
             if (excess > 0) {
                 assertTooLong(bytes);
@@ -47,21 +47,21 @@ class MessageLimitsTest {
     @Test
     void shouldRejectOversizedBodiesOfEveryKind() throws JMSException {
         byte[] tenMegabytes = new byte[10 * 1024 * 1024];
-        EponaTextMessage text = JmsMessageFactory.text();
+        EponaTextMessage text = new EponaTextMessage();
         text.setText("ä".repeat(Protocol.MAX_MESSAGE_LENGTH - 100));
         assertTooLong(text);
-        EponaMapMessage map = JmsMessageFactory.map();
+        EponaMapMessage map = new EponaMapMessage();
         map.setBytes("a", tenMegabytes);
         map.setBytes("b", tenMegabytes);
         assertTooLong(map);
-        EponaStreamMessage stream = JmsMessageFactory.stream();
+        EponaStreamMessage stream = new EponaStreamMessage();
         stream.writeBytes(tenMegabytes);
         stream.writeBytes(tenMegabytes);
         assertTooLong(stream);
-        EponaObjectMessage object = JmsMessageFactory.object();
+        EponaObjectMessage object = new EponaObjectMessage();
         object.setObject(new byte[Protocol.MAX_MESSAGE_LENGTH]);
         assertTooLong(object);
-        EponaMessage properties = JmsMessageFactory.empty();
+        EponaMessage properties = new EponaMessage();
         properties.setStringProperty("a", "x".repeat(Protocol.MAX_MESSAGE_LENGTH));
         assertTooLong(properties);
     }
@@ -70,7 +70,7 @@ class MessageLimitsTest {
     void shouldEncodeTheNextMessageAfterARejection() throws JMSException {
         JmsMessageEncoder encoder = new JmsMessageEncoder();
         NioBuffer buffer = NioBuffer.growable(16);
-        EponaTextMessage text = JmsMessageFactory.text();
+        EponaTextMessage text = new EponaTextMessage();
         text.setText("x".repeat(Protocol.MAX_MESSAGE_LENGTH));
         assertThrows(JMSException.class, () -> encoder.encode(text, buffer, 7));
         text.setText("short");
@@ -84,7 +84,7 @@ class MessageLimitsTest {
 
     @Test
     void shouldLimitTheNumberOfValues() throws JMSException {
-        EponaStreamMessage stream = JmsMessageFactory.stream();
+        EponaStreamMessage stream = new EponaStreamMessage();
         for (int i = 0; i < Protocol.MAX_GROUP_COUNT; i++) {
             stream.writeBoolean(true);
         }
@@ -96,7 +96,7 @@ class MessageLimitsTest {
 
     @Test
     void shouldLimitTheLengthOfHeadersAndNames() throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         message.setJMSType("x".repeat(65_535));
         assertThrows(MessageFormatException.class, () -> MessageRoundTrip.encoded(message));
         message.setJMSType("ä".repeat(32_768));
@@ -115,7 +115,7 @@ class MessageLimitsTest {
 
     @Test
     void shouldHaveConstantReceiveCostForAnyMessageSize() throws JMSException {
-        EponaBytesMessage sent = JmsMessageFactory.bytes();
+        EponaBytesMessage sent = new EponaBytesMessage();
         sent.setStringProperty("property", "x".repeat(1_000_000));
         sent.writeBytes(new byte[4_000_000]);
         byte[] encoded = MessageRoundTrip.encoded(sent);

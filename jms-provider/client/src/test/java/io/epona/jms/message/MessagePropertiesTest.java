@@ -39,7 +39,7 @@ class MessagePropertiesTest {
     }
 
     private static EponaMessage withProperties(Map<String, Object> values) throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         for (Map.Entry<String, Object> entry : values.entrySet()) {
             message.setObjectProperty(entry.getKey(), entry.getValue());
         }
@@ -92,21 +92,21 @@ class MessagePropertiesTest {
 
     @Test
     void shouldOfferTheDeliveryCountOfAReceivedMessage() throws JMSException {
-        EponaMessage received = MessageRoundTrip.decoded(MessageRoundTrip.encoded(JmsMessageFactory.empty()), 3);
+        EponaMessage received = MessageRoundTrip.decoded(MessageRoundTrip.encoded(new EponaMessage()), 3);
 
         assertEquals(3, received.getIntProperty("JMSXDeliveryCount"));
         assertEquals("3", received.getStringProperty("JMSXDeliveryCount"));
         assertTrue(received.propertyExists("JMSXDeliveryCount"));
         assertEquals(List.of("JMSXDeliveryCount"), Collections.list(received.getPropertyNames()));
         assertThrows(MessageFormatException.class, () -> received.getBooleanProperty("JMSXDeliveryCount"));
-        assertFalse(JmsMessageFactory.empty().propertyExists("JMSXDeliveryCount"));
-        assertNull(JmsMessageFactory.empty().getObjectProperty("JMSXDeliveryCount"));
+        assertFalse(new EponaMessage().propertyExists("JMSXDeliveryCount"));
+        assertNull(new EponaMessage().getObjectProperty("JMSXDeliveryCount"));
     }
 
     @ParameterizedTest
     @NullAndEmptySource
     void shouldRefuseToSetAPropertyWithoutAName(String name) throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
 
         assertThrows(IllegalArgumentException.class, () -> message.setStringProperty(name, "x"));
         assertThrows(IllegalArgumentException.class, () -> message.setBooleanProperty(name, true));
@@ -122,7 +122,7 @@ class MessagePropertiesTest {
                 "IN", "IS", "ESCAPE", "null", "Between"
             })
     void shouldRejectNamesThatSelectorsCannotReferTo(String name) {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
 
         JMSException refused = assertThrows(MessageFormatException.class, () -> message.setIntProperty(name, 1));
 
@@ -148,7 +148,7 @@ class MessagePropertiesTest {
                 "jmsType"
             })
     void shouldAcceptOtherNames(String name) throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
 
         message.setIntProperty(name, 1);
 
@@ -157,19 +157,19 @@ class MessagePropertiesTest {
 
     @Test
     void shouldReadAbsentJmsxCountersAsNumbers() throws JMSException {
-        EponaMessage received = MessageRoundTrip.decoded(MessageRoundTrip.encoded(JmsMessageFactory.empty()), 3);
+        EponaMessage received = MessageRoundTrip.decoded(MessageRoundTrip.encoded(new EponaMessage()), 3);
 
         received.clearProperties();
 
         assertEquals(3, received.getIntProperty("JMSXDeliveryCount"));
         assertEquals(0, received.getIntProperty("JMSXGroupSeq"));
-        assertEquals(0, JmsMessageFactory.empty().getLongProperty("JMSXDeliveryCount"));
+        assertEquals(0, new EponaMessage().getLongProperty("JMSXDeliveryCount"));
         assertNull(received.getObjectProperty("JMSXGroupSeq"));
     }
 
     @Test
     void shouldTreatTypeAndCorrelationIdAsHeaders() throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         message.setStringProperty("JMSType", "order");
         message.setIntProperty("JMSCorrelationID", 7);
 
@@ -185,7 +185,7 @@ class MessagePropertiesTest {
 
     @Test
     void shouldRejectValuesOfOtherClasses() {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         for (Object value : new Object[] {'c', new byte[1], new Object(), List.of()}) {
             assertThrows(MessageFormatException.class, () -> message.setObjectProperty("a", value));
         }
@@ -193,7 +193,7 @@ class MessagePropertiesTest {
 
     @Test
     void shouldTreatUnsetPropertiesAsNull() throws JMSException {
-        EponaMessage message = JmsMessageFactory.empty();
+        EponaMessage message = new EponaMessage();
         message.setStringProperty("isNull", null);
         for (String name : new String[] {"isNull", "isAbsent"}) {
             assertNull(message.getStringProperty(name));

@@ -17,32 +17,32 @@ final class SampleMessages {
     /** The messages by the name of their kind. */
     static Map<String, EponaMessage> all() throws JMSException {
         Map<String, EponaMessage> messages = new LinkedHashMap<>();
-        messages.put("empty", JmsMessageFactory.empty());
-        EponaMessage complete = JmsMessageFactory.empty();
+        messages.put("empty", new EponaMessage());
+        EponaMessage complete = new EponaMessage();
         setHeaders(complete);
         setProperties(complete);
         messages.put("headers-and-properties", complete);
-        EponaTextMessage text = JmsMessageFactory.text();
+        EponaTextMessage text = new EponaTextMessage();
         text.setText("grüße \uD83D\uDE00");
         text.setJMSCorrelationIDAsBytes(new byte[] {1, 0, -1});
         messages.put("text", text);
-        EponaBytesMessage bytes = JmsMessageFactory.bytes();
+        EponaBytesMessage bytes = new EponaBytesMessage();
         bytes.writeInt(0x01020304);
         bytes.writeUTF("ü");
         messages.put("bytes", bytes);
-        EponaMapMessage map = JmsMessageFactory.map();
+        EponaMapMessage map = new EponaMapMessage();
         for (Object value : values()) {
             map.setObject("entry " + value.getClass().getSimpleName(), value);
         }
         map.setString("null", null);
         messages.put("map", map);
-        EponaStreamMessage stream = JmsMessageFactory.stream();
+        EponaStreamMessage stream = new EponaStreamMessage();
         for (Object value : values()) {
             stream.writeObject(value);
         }
         stream.writeObject(null);
         messages.put("stream", stream);
-        EponaObjectMessage object = JmsMessageFactory.object();
+        EponaObjectMessage object = new EponaObjectMessage();
         object.setObject(new int[] {1, 2, 3});
         messages.put("object", object);
         return messages;

@@ -16,7 +16,7 @@ class UnpairedSurrogateTest {
     @ParameterizedTest
     @ValueSource(strings = {HIGH, SWAPPED, LONG})
     void shouldSurviveInTextBodies(String text) throws JMSException {
-        EponaTextMessage message = JmsMessageFactory.text();
+        EponaTextMessage message = new EponaTextMessage();
         message.setText(text.repeat(100));
 
         assertEquals(text.repeat(100), MessageRoundTrip.received(message).getText());
@@ -25,7 +25,7 @@ class UnpairedSurrogateTest {
     @ParameterizedTest
     @ValueSource(strings = {HIGH, SWAPPED, LONG})
     void shouldSurviveInHeadersAndProperties(String text) throws JMSException {
-        EponaTextMessage message = JmsMessageFactory.text();
+        EponaTextMessage message = new EponaTextMessage();
         message.setJMSCorrelationID(text);
         message.setJMSType(text);
         message.setStringProperty("p", text);
@@ -40,9 +40,9 @@ class UnpairedSurrogateTest {
     @ParameterizedTest
     @ValueSource(strings = {HIGH, SWAPPED, LONG})
     void shouldSurviveInMapsAndStreams(String text) throws JMSException {
-        EponaMapMessage map = JmsMessageFactory.map();
+        EponaMapMessage map = new EponaMapMessage();
         map.setString(text, text);
-        EponaStreamMessage stream = JmsMessageFactory.stream();
+        EponaStreamMessage stream = new EponaStreamMessage();
         stream.writeString(text);
 
         assertEquals(text, MessageRoundTrip.received(map).getString(text));
