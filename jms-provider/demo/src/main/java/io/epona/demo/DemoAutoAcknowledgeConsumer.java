@@ -12,11 +12,11 @@ final class DemoAutoAcknowledgeConsumer implements DemoWorkerThread.Job {
     /** How soon a consumer without messages notices that it is to stop. */
     static final long POLL_MS = 100;
 
-    private final DemoWorkerContext load;
+    private final DemoWorkload load;
     private final String destination;
     private final DemoReceivedMessages log;
 
-    DemoAutoAcknowledgeConsumer(DemoWorkerContext load, String destination) {
+    DemoAutoAcknowledgeConsumer(DemoWorkload load, String destination) {
         this.load = load;
         this.destination = destination;
         log = load.ledger().log(destination, destination);
@@ -24,10 +24,10 @@ final class DemoAutoAcknowledgeConsumer implements DemoWorkerThread.Job {
 
     @Override
     public void run(BooleanSupplier isRunning) throws JMSException {
-        try (Connection connection = load.factory().createConnection();
+        try (Connection connection = load.connect();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
                 MessageConsumer consumer =
-                        session.createConsumer(DemoWorkerContext.destination(session, destination))) {
+                        session.createConsumer(DemoWorkload.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(POLL_MS);

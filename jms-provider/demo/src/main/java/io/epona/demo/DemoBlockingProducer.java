@@ -9,17 +9,17 @@ import java.util.function.BooleanSupplier;
 
 /** Sends persistent messages to several destinations in turn, and waits for each to be confirmed. */
 final class DemoBlockingProducer implements DemoWorkerThread.Job {
-    private final DemoWorkerContext load;
+    private final DemoWorkload load;
     private final List<DemoSentMessages> streams;
 
-    DemoBlockingProducer(DemoWorkerContext load, List<DemoSentMessages> streams) {
+    DemoBlockingProducer(DemoWorkload load, List<DemoSentMessages> streams) {
         this.load = load;
         this.streams = streams;
     }
 
     @Override
     public void run(BooleanSupplier isRunning) throws JMSException {
-        try (Connection connection = load.factory().createConnection();
+        try (Connection connection = load.connect();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
                 MessageProducer producer = session.createProducer(null)) {
             DemoSendPacer pace = new DemoSendPacer(load.intervalNs());
@@ -34,7 +34,7 @@ final class DemoBlockingProducer implements DemoWorkerThread.Job {
         int sequence = stream.next();
         // If this throws, the outcome stays unknown.
         producer.send(
-                DemoWorkerContext.destination(session, stream.destination()),
+                DemoWorkload.destination(session, stream.destination()),
                 load.message(session, stream, sequence, System.nanoTime()));
         stream.settle(sequence, DemoSendOutcome.CONFIRMED);
         load.confirmedSend(dueNs);

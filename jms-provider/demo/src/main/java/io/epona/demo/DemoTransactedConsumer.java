@@ -10,12 +10,12 @@ import java.util.function.BooleanSupplier;
 
 /** Receives from a queue in transactions, and rolls one of them back now and then. */
 final class DemoTransactedConsumer implements DemoWorkerThread.Job {
-    private final DemoWorkerContext load;
+    private final DemoWorkload load;
     private final String destination;
     private final DemoReceivedMessages log;
     private int transactionCount;
 
-    DemoTransactedConsumer(DemoWorkerContext load, String destination) {
+    DemoTransactedConsumer(DemoWorkload load, String destination) {
         this.load = load;
         this.destination = destination;
         log = load.ledger().log(destination, destination);
@@ -23,10 +23,10 @@ final class DemoTransactedConsumer implements DemoWorkerThread.Job {
 
     @Override
     public void run(BooleanSupplier isRunning) throws JMSException {
-        try (Connection connection = load.factory().createConnection();
+        try (Connection connection = load.connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
                 MessageConsumer consumer =
-                        session.createConsumer(DemoWorkerContext.destination(session, destination))) {
+                        session.createConsumer(DemoWorkload.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS);
@@ -45,7 +45,7 @@ final class DemoTransactedConsumer implements DemoWorkerThread.Job {
     }
 
     private void end(Session session) throws JMSException {
-        if (++transactionCount % DemoWorkerContext.ROLLBACK_INTERVAL == 0) {
+        if (++transactionCount % DemoWorkload.ROLLBACK_INTERVAL == 0) {
             session.rollback();
             log.settle(DemoDeliveryOutcome.RETURNED);
             return;

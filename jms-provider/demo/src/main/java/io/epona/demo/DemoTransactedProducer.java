@@ -10,11 +10,11 @@ import java.util.function.BooleanSupplier;
 
 /** Sends persistent messages to several destinations in transactions, and rolls one of them back now and then. */
 final class DemoTransactedProducer implements DemoWorkerThread.Job {
-    private final DemoWorkerContext load;
+    private final DemoWorkload load;
     private final List<DemoSentMessages> streams;
     private final DemoSentTransaction batch;
 
-    DemoTransactedProducer(DemoWorkerContext load, List<DemoSentMessages> streams) {
+    DemoTransactedProducer(DemoWorkload load, List<DemoSentMessages> streams) {
         this.load = load;
         this.streams = streams;
         batch = load.ledger().batch();
@@ -22,7 +22,7 @@ final class DemoTransactedProducer implements DemoWorkerThread.Job {
 
     @Override
     public void run(BooleanSupplier isRunning) throws JMSException {
-        try (Connection connection = load.factory().createConnection();
+        try (Connection connection = load.connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
                 MessageProducer producer = session.createProducer(null)) {
             DemoSendPacer pace = new DemoSendPacer(load.intervalNs() * load.batch());
@@ -31,7 +31,7 @@ final class DemoTransactedProducer implements DemoWorkerThread.Job {
                 for (int n = 0; n < load.batch(); n++) {
                     send(session, producer, streams.get(n % streams.size()));
                 }
-                end(session, i % DemoWorkerContext.ROLLBACK_INTERVAL == 0);
+                end(session, i % DemoWorkload.ROLLBACK_INTERVAL == 0);
             }
         } finally {
             batch.settle(DemoSendOutcome.UNKNOWN);
@@ -41,7 +41,7 @@ final class DemoTransactedProducer implements DemoWorkerThread.Job {
     private void send(Session session, MessageProducer producer, DemoSentMessages stream) throws JMSException {
         int sequence = batch.next(stream);
         producer.send(
-                DemoWorkerContext.destination(session, stream.destination()),
+                DemoWorkload.destination(session, stream.destination()),
                 load.message(session, stream, sequence, System.nanoTime()));
     }
 

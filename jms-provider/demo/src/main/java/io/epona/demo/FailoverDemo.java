@@ -95,7 +95,7 @@ public final class FailoverDemo implements Closeable {
 
     private DemoWorkerGroup startCrew(String uri) {
         long intervalNs = settings.ratePerSecond() == 0 ? 0 : PRODUCERS * 1_000_000_000L / settings.ratePerSecond();
-        DemoWorkerContext load = new DemoWorkerContext(
+        DemoWorkload load = new DemoWorkload(
                 new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
         DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
         for (int i = 0; i < QUEUES.size(); i++) {

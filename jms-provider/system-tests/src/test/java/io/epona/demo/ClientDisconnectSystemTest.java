@@ -70,9 +70,9 @@ class ClientDisconnectSystemTest {
         for (int i = 0; i < CONSUMERS; i++) {
             crew.startConsumer("consumer-" + i, new DemoTransactedConsumer(newLoad(), QUEUE));
         }
-        DemoWorkerContext sending = newLoad();
+        DemoWorkload sending = newLoad();
         crew.startProducer("batches", new DemoTransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
-        DemoWorkerContext blocking = newLoad();
+        DemoWorkload blocking = newLoad();
         crew.startProducer(
                 "blocking", new DemoBlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
         crew.awaitBegun();
@@ -93,10 +93,10 @@ class ClientDisconnectSystemTest {
     }
 
     /** Each client has its own network path to the broker. */
-    private DemoWorkerContext newLoad() throws IOException {
+    private DemoWorkload newLoad() throws IOException {
         FrameProxy proxy = new FrameProxy(launch.port());
         proxies.add(proxy);
-        return new DemoWorkerContext(
+        return new DemoWorkload(
                 new EponaConnectionFactory(proxy.uri()),
                 ledger,
                 outage,

@@ -15,20 +15,20 @@ final class DurableListener implements DemoWorkerThread.Job {
     private static final String CLIENT_ID = "kill-test";
     private static final String SUBSCRIPTION = "all-news";
 
-    private final DemoWorkerContext load;
+    private final DemoWorkload load;
     private final String topic;
     private final DemoReceivedMessages log;
     private final AtomicReference<JMSException> failure = new AtomicReference<>();
 
-    DurableListener(DemoWorkerContext load, String topic) {
+    DurableListener(DemoWorkload load, String topic) {
         this.load = load;
         this.topic = topic;
         log = load.ledger().log(SUBSCRIPTION, topic);
     }
 
     /** Creates the subscription, so that it gets messages sent from now on. */
-    static void subscribe(DemoWorkerContext load, String topic) throws JMSException {
-        try (Connection connection = load.factory().createConnection()) {
+    static void subscribe(DemoWorkload load, String topic) throws JMSException {
+        try (Connection connection = load.connect()) {
             connection.setClientID(CLIENT_ID);
             Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             session.createDurableConsumer((Topic) DestinationUriParser.of(session, topic), SUBSCRIPTION);
@@ -37,7 +37,7 @@ final class DurableListener implements DemoWorkerThread.Job {
 
     @Override
     public void run(BooleanSupplier isRunning) throws JMSException {
-        try (Connection connection = load.factory().createConnection()) {
+        try (Connection connection = load.connect()) {
             connection.setClientID(CLIENT_ID);
             Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             MessageConsumer consumer =

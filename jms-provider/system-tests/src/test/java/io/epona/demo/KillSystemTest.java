@@ -70,7 +70,7 @@ class KillSystemTest {
     }
 
     private void kill(int round) throws IOException, InterruptedException {
-        DemoWorkerContext load = newLoad(round * STREAMS_PER_ROUND);
+        DemoWorkload load = newLoad(round * STREAMS_PER_ROUND);
         DemoWorkerGroup crew = startCrew(load);
         crew.awaitBegun();
         for (int kill = 0; kill < KILLS_PER_ROUND; kill++) {
@@ -101,9 +101,9 @@ class KillSystemTest {
         broker = DemoBrokerProcess.start(launch);
     }
 
-    private DemoWorkerContext newLoad(int firstStreamId) {
+    private DemoWorkload newLoad(int firstStreamId) {
         DemoOutageTimer outage = new DemoOutageTimer();
-        return new DemoWorkerContext(
+        return new DemoWorkload(
                 new EponaConnectionFactory("epona://127.0.0.1:" + launch.port()),
                 new DemoDeliveryLedger(firstStreamId),
                 outage,
@@ -113,7 +113,7 @@ class KillSystemTest {
                 BATCH);
     }
 
-    private static DemoWorkerGroup startCrew(DemoWorkerContext load) {
+    private static DemoWorkerGroup startCrew(DemoWorkload load) {
         DemoWorkerGroup crew = new DemoWorkerGroup(load.ledger());
         crew.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, FIRST));
         crew.startConsumer("transacted", new DemoTransactedConsumer(load, SECOND));

@@ -28,7 +28,7 @@ public final class LedgerLoad implements AutoCloseable {
     /** Returns when all workers are connected. The names of their queues start with the prefix. */
     public LedgerLoad(ConnectionFactory factory, String prefix) throws InterruptedException {
         DemoOutageTimer outage = new DemoOutageTimer();
-        DemoWorkerContext load = new DemoWorkerContext(
+        DemoWorkload load = new DemoWorkload(
                 factory, ledger, outage, new DemoSendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
         List<String> queues = Stream.of("auto", "transacted", "groups")
                 .map(name -> "queue://" + prefix + name)

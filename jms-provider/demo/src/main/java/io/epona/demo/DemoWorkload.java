@@ -1,5 +1,6 @@
 package io.epona.demo;
 
+import jakarta.jms.Connection;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
@@ -9,7 +10,7 @@ import jakarta.jms.Session;
 import java.util.List;
 
 /**
- * The state and parameters that the workers of a run share.
+ * The workload of a run: makes its messages, and records what becomes of them.
  *
  * @param factory creates each worker's connection
  * @param ledger where the workers record their messages
@@ -19,7 +20,7 @@ import java.util.List;
  * @param intervalNs the time between two sends of a producer; 0 for unthrottled
  * @param batch the number of messages in a transaction
  */
-record DemoWorkerContext(
+record DemoWorkload(
         ConnectionFactory factory,
         DemoDeliveryLedger ledger,
         DemoOutageTimer outage,
@@ -33,6 +34,10 @@ record DemoWorkerContext(
     private static final String STREAM = "stream";
     private static final String SEQUENCE = "sequence";
     private static final String SENT_NS = "sentNs";
+
+    Connection connect() throws JMSException {
+        return factory.createConnection();
+    }
 
     /** Makes the accounts of a producer that sends to these destinations in turn. */
     List<DemoSentMessages> streams(String producer, List<String> destinations) {
