@@ -29,21 +29,21 @@ final class ConnectionSessionSet {
         this.connectionConsumers = connectionConsumers;
     }
 
-    EponaSession add(JmsSessionState core, MessagingDomain sessionDomain) throws JMSException {
+    EponaSession add(JmsSessionState state, MessagingDomain sessionDomain) throws JMSException {
         lock.lock();
         try {
             if (isEnding) {
                 throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection is closing");
             } else if (isClosing) {
-                core.closer().stopListening();
+                state.closer().stopListening();
             }
-            sessions.add(core);
-            core.dispatcher().setPaused(isPaused);
-            core.protocolSession().receiving().setStarted(isStarted);
+            sessions.add(state);
+            state.dispatcher().setPaused(isPaused);
+            state.protocolSession().receiving().setStarted(isStarted);
         } finally {
             lock.unlock();
         }
-        return new EponaSession(core, sessionDomain);
+        return new EponaSession(state, sessionDomain);
     }
 
     void remove(JmsSessionState session) {

@@ -65,14 +65,14 @@ final class DestinationValidator {
     static ConsumerDestinationSpec source(EponaDestination destination, String selector, boolean isNoLocal)
             throws JMSException {
         DestinationKind kind = destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
-        SubscriptionOptions terms = SubscriptionOptions.of(isNoLocal && !destination.isQueue());
-        return new ConsumerDestinationSpec(kind, destination.name(), "", SelectorValidator.require(selector), terms)
+        SubscriptionOptions options = SubscriptionOptions.of(isNoLocal && !destination.isQueue());
+        return new ConsumerDestinationSpec(kind, destination.name(), "", SelectorValidator.require(selector), options)
                 .from(startPosition(destination));
     }
 
     /** The source of a named subscription. */
     static ConsumerDestinationSpec subscription(
-            EponaDestination topic, String name, String selector, SubscriptionOptions terms) throws JMSException {
+            EponaDestination topic, String name, String selector, SubscriptionOptions options) throws JMSException {
         if (topic.isQueue()) {
             throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION, "subscription needs a topic: destination=" + topic);
@@ -82,7 +82,7 @@ final class DestinationValidator {
                         topic.name(),
                         requireSubscription(name),
                         SelectorValidator.require(selector),
-                        terms)
+                        options)
                 .from(startPosition(topic));
     }
 

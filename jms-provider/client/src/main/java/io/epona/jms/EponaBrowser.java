@@ -1,10 +1,10 @@
 package io.epona.jms;
 
-import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.BrowserSnapshot;
-import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.BrowserEnumeration;
+import io.epona.jms.receive.BrowserSnapshot;
+import io.epona.jms.receive.InboundDelivery;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

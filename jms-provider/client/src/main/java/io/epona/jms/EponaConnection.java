@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A JMS connection for all messaging domains. Any thread. */
-sealed class EponaConnection implements QueueConnection, TopicConnection, SessionOwnerConnection permits EponaXAConnection {
+sealed class EponaConnection implements QueueConnection, TopicConnection, SessionOwnerConnection
+        permits EponaXAConnection {
     private static final String OBJECT_CLASSES_PROPERTY = "io.epona.jms.objectClasses";
 
     private final EponaRuntime runtime;
@@ -54,8 +55,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     private final ConnectionSessionSet sessions;
 
     /** Connects to a broker. Blocks for at most the connect timeout per host. {@link #register} must follow. */
-    EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
-            throws JMSException {
+    EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
         this.runtime = runtime;
         this.failures = new ExceptionListenerDispatcher(runtime.client().platform());
         this.connectionConsumers = new ConnectionConsumerSet(this, failures::add);
@@ -334,14 +334,14 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
             Topic topic,
             String name,
             String selector,
-            SubscriptionOptions terms,
+            SubscriptionOptions options,
             ServerSessionPool pool,
             int maxMessages)
             throws JMSException {
         checkOpen();
         EponaDestination own = DestinationValidator.require(topic);
         foreignSyntax.check(own);
-        return consumer(DestinationValidator.subscription(own, name, selector, terms), pool, maxMessages);
+        return consumer(DestinationValidator.subscription(own, name, selector, options), pool, maxMessages);
     }
 
     /**

@@ -119,7 +119,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
                 throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE, "pool has no server session: pool=" + pool.getClass());
             }
-            target = core(server.getSession());
+            target = state(server.getSession());
             isLoaded = load(target, server);
             server.start();
             return true;
@@ -159,10 +159,10 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         }
     }
 
-    private JmsSessionState core(Session session) throws JMSException {
-        if (session instanceof EponaSession own && own.core().isOf(owner.connection())) {
-            own.core().checkOpen();
-            return own.core();
+    private JmsSessionState state(Session session) throws JMSException {
+        if (session instanceof EponaSession own && own.state().isOf(owner.connection())) {
+            own.state().checkOpen();
+            return own.state();
         }
         throw JmsExceptionFactory.of(
                 ErrorCode.ILLEGAL_STATE,

@@ -122,7 +122,7 @@ sealed class EponaContext implements JMSContext permits EponaXAContext {
 
     @Override
     public JMSProducer createProducer() {
-        return new EponaContextProducer(UncheckedJmsCalls.get(() -> session().core()));
+        return new EponaContextProducer(UncheckedJmsCalls.get(() -> session().state()));
     }
 
     @Override
@@ -198,7 +198,7 @@ sealed class EponaContext implements JMSContext permits EponaXAContext {
     private JmsSessionState sessionIfOpened() {
         lock.lock();
         try {
-            return session == null ? null : session.core();
+            return session == null ? null : session.state();
         } finally {
             lock.unlock();
         }
@@ -293,7 +293,7 @@ sealed class EponaContext implements JMSContext permits EponaXAContext {
 
     @Override
     public void acknowledge() {
-        UncheckedJmsCalls.run(() -> session().core().acknowledge());
+        UncheckedJmsCalls.run(() -> session().state().acknowledge());
     }
 
     private JMSConsumer consumer(UncheckedJmsCalls.Call<MessageConsumer> open) {

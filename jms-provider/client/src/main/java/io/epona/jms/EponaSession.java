@@ -1,13 +1,13 @@
 package io.epona.jms;
 
-import io.epona.jms.message.EponaBytesMessage;
-import io.epona.jms.message.EponaStreamMessage;
-import io.epona.jms.message.EponaMapMessage;
-import io.epona.jms.message.EponaMessage;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.jms.message.EponaBytesMessage;
+import io.epona.jms.message.EponaMapMessage;
+import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.EponaObjectMessage;
+import io.epona.jms.message.EponaStreamMessage;
 import io.epona.jms.message.EponaTextMessage;
 import io.epona.jms.receive.SubscriptionOptions;
 import jakarta.jms.BytesMessage;
@@ -39,11 +39,11 @@ import java.io.Serializable;
  * JmsSessionState}.
  */
 sealed class EponaSession implements QueueSession, TopicSession permits EponaXASession {
-    private final JmsSessionState core;
+    private final JmsSessionState state;
     private final MessagingDomain domain;
 
-    EponaSession(JmsSessionState core, MessagingDomain domain) {
-        this.core = core;
+    EponaSession(JmsSessionState state, MessagingDomain domain) {
+        this.state = state;
         this.domain = domain;
     }
 
@@ -51,37 +51,37 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
         return domain;
     }
 
-    JmsSessionState core() {
-        return core;
+    JmsSessionState state() {
+        return state;
     }
 
     @Override
     public BytesMessage createBytesMessage() throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         return new EponaBytesMessage();
     }
 
     @Override
     public MapMessage createMapMessage() throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         return new EponaMapMessage();
     }
 
     @Override
     public Message createMessage() throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         return new EponaMessage();
     }
 
     @Override
     public ObjectMessage createObjectMessage() throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         return new EponaObjectMessage();
     }
 
     @Override
     public ObjectMessage createObjectMessage(Serializable object) throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         EponaObjectMessage message = new EponaObjectMessage();
         message.setObject(object);
         return message;
@@ -89,19 +89,19 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
 
     @Override
     public StreamMessage createStreamMessage() throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         return new EponaStreamMessage();
     }
 
     @Override
     public TextMessage createTextMessage() throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         return new EponaTextMessage();
     }
 
     @Override
     public TextMessage createTextMessage(String text) throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         EponaTextMessage message = new EponaTextMessage();
         message.setText(text);
         return message;
@@ -109,40 +109,40 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
 
     @Override
     public boolean getTransacted() throws JMSException {
-        core.checkOpen();
-        return core.isTransacted();
+        state.checkOpen();
+        return state.isTransacted();
     }
 
     @Override
     public int getAcknowledgeMode() throws JMSException {
-        core.checkOpen();
-        return core.mode();
+        state.checkOpen();
+        return state.mode();
     }
 
     @Override
     public void commit() throws JMSException {
-        core.commit();
+        state.commit();
     }
 
     @Override
     public void rollback() throws JMSException {
-        core.rollback();
+        state.rollback();
     }
 
     @Override
     public void recover() throws JMSException {
-        core.recover();
+        state.recover();
     }
 
     @Override
     public void close() throws JMSException {
-        core.close();
+        state.close();
     }
 
     @Override
     public MessageListener getMessageListener() throws JMSException {
-        core.checkOpen();
-        return core.loaded().listener();
+        state.checkOpen();
+        return state.loaded().listener();
     }
 
     /**
@@ -152,8 +152,8 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
      */
     @Override
     public void setMessageListener(MessageListener listener) throws JMSException {
-        core.checkOpen();
-        core.loaded().setListener(listener);
+        state.checkOpen();
+        state.loaded().setListener(listener);
     }
 
     /**
@@ -163,35 +163,35 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     @Override
     public void run() {
         UncheckedJmsCalls.run(() -> {
-            core.checkOpen();
-            core.loaded().run();
+            state.checkOpen();
+            state.loaded().run();
         });
     }
 
     @Override
     public Queue createQueue(String name) throws JMSException {
         domain.rejectIf(MessagingDomain.TOPICS, "createQueue");
-        core.checkOpen();
+        state.checkOpen();
         return DestinationValidator.named(name, EponaQueue::new);
     }
 
     @Override
     public Topic createTopic(String name) throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createTopic");
-        core.checkOpen();
+        state.checkOpen();
         return DestinationValidator.named(name, EponaTopic::new);
     }
 
     @Override
     public TemporaryQueue createTemporaryQueue() throws JMSException {
         domain.rejectIf(MessagingDomain.TOPICS, "createTemporaryQueue");
-        return core.temporaries().createQueue();
+        return state.temporaries().createQueue();
     }
 
     @Override
     public TemporaryTopic createTemporaryTopic() throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createTemporaryTopic");
-        return core.temporaries().createTopic();
+        return state.temporaries().createTopic();
     }
 
     @Override
@@ -204,11 +204,11 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
         domain.rejectIf(MessagingDomain.TOPICS, "createBrowser");
         EponaQueue own = DestinationValidator.requireQueue(queue);
-        core.checkOpen();
-        core.foreignSyntax().check(own);
+        state.checkOpen();
+        state.foreignSyntax().check(own);
         String sent = SelectorValidator.require(selector);
-        core.protocolSession().browsing().check(own.name(), sent);
-        return new EponaBrowser(core, own, sent);
+        state.protocolSession().browsing().check(own.name(), sent);
+        return new EponaBrowser(state, own, sent);
     }
 
     @Override
@@ -227,13 +227,13 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     }
 
     private EponaProducer producer(Destination destination) throws JMSException {
-        core.checkOpen();
+        state.checkOpen();
         if (destination == null) {
-            return new EponaProducer(core, null);
+            return new EponaProducer(state, null);
         }
         EponaDestination own = DestinationValidator.require(destination);
-        core.foreignSyntax().check(own);
-        return new EponaProducer(core, own);
+        state.foreignSyntax().check(own);
+        return new EponaProducer(state, own);
     }
 
     @Override
@@ -249,7 +249,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     @Override
     public MessageConsumer createConsumer(Destination destination, String selector, boolean isNoLocal)
             throws JMSException {
-        return core.openConsumer(DestinationValidator.require(destination), selector, isNoLocal);
+        return state.openConsumer(DestinationValidator.require(destination), selector, isNoLocal);
     }
 
     @Override
@@ -259,7 +259,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
 
     @Override
     public QueueReceiver createReceiver(Queue queue, String selector) throws JMSException {
-        return core.openConsumer(DestinationValidator.require(queue), selector, false);
+        return state.openConsumer(DestinationValidator.require(queue), selector, false);
     }
 
     @Override
@@ -269,7 +269,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
 
     @Override
     public TopicSubscriber createSubscriber(Topic topic, String selector, boolean isNoLocal) throws JMSException {
-        return core.openConsumer(DestinationValidator.require(topic), selector, isNoLocal);
+        return state.openConsumer(DestinationValidator.require(topic), selector, isNoLocal);
     }
 
     @Override
@@ -281,7 +281,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createDurableSubscriber");
-        return core.openConsumer(
+        return state.openConsumer(
                 DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
     }
 
@@ -294,7 +294,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     public MessageConsumer createDurableConsumer(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createDurableConsumer");
-        return core.openConsumer(
+        return state.openConsumer(
                 DestinationValidator.require(topic), name, selector, SubscriptionOptions.durable(isNoLocal));
     }
 
@@ -306,7 +306,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     @Override
     public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createSharedConsumer");
-        return core.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED);
+        return state.openConsumer(DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED);
     }
 
     @Override
@@ -317,13 +317,13 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "createSharedDurableConsumer");
-        return core.openConsumer(
+        return state.openConsumer(
                 DestinationValidator.require(topic), name, selector, SubscriptionOptions.SHARED_DURABLE);
     }
 
     @Override
     public void unsubscribe(String name) throws JMSException {
         domain.rejectIf(MessagingDomain.QUEUES, "unsubscribe");
-        core.unsubscribe(name);
+        state.unsubscribe(name);
     }
 }

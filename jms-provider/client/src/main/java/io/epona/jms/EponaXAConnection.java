@@ -1,17 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.link.BrokerUriAndCredentials;
-import jakarta.jms.ConnectionConsumer;
-import jakarta.jms.ConnectionMetaData;
-import jakarta.jms.Destination;
-import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
-import jakarta.jms.Queue;
-import jakarta.jms.QueueSession;
-import jakarta.jms.ServerSessionPool;
-import jakarta.jms.Session;
-import jakarta.jms.Topic;
-import jakarta.jms.TopicSession;
 import jakarta.jms.XAQueueConnection;
 import jakarta.jms.XAQueueSession;
 import jakarta.jms.XASession;
@@ -23,7 +13,8 @@ import jakarta.jms.XATopicSession;
  * thread.
  */
 final class EponaXAConnection extends EponaConnection implements XAQueueConnection, XATopicConnection {
-    EponaXAConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
+    EponaXAConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain)
+            throws JMSException {
         super(target, runtime, domain);
     }
 
@@ -41,5 +32,4 @@ final class EponaXAConnection extends EponaConnection implements XAQueueConnecti
     public XATopicSession createXATopicSession() throws JMSException {
         return new EponaXASession(openXaSession(MessagingDomain.TOPICS));
     }
-
 }

@@ -1,24 +1,7 @@
 package io.epona.jms;
 
-import jakarta.jms.BytesMessage;
-import jakarta.jms.ConnectionMetaData;
-import jakarta.jms.Destination;
-import jakarta.jms.ExceptionListener;
-import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
-import jakarta.jms.JMSProducer;
-import jakarta.jms.MapMessage;
-import jakarta.jms.Message;
-import jakarta.jms.ObjectMessage;
-import jakarta.jms.Queue;
-import jakarta.jms.QueueBrowser;
-import jakarta.jms.StreamMessage;
-import jakarta.jms.TemporaryQueue;
-import jakarta.jms.TemporaryTopic;
-import jakarta.jms.TextMessage;
-import jakarta.jms.Topic;
-import java.io.Serializable;
 import javax.transaction.xa.XAResource;
 
 /**
@@ -41,8 +24,7 @@ final class EponaXAContext extends EponaContext implements PoolableXAContext {
     @Override
     public synchronized XAResource getXAResource() {
         if (resource == null) {
-            resource = UncheckedJmsCalls.get(
-                    () -> EponaXAResource.of(session().core()));
+            resource = UncheckedJmsCalls.get(() -> EponaXAResource.of(session().state()));
         }
         return resource;
     }
@@ -50,7 +32,7 @@ final class EponaXAContext extends EponaContext implements PoolableXAContext {
     @Override
     public boolean hasFailed() {
         try {
-            return session().core().protocolSession().branches().hasFailed();
+            return session().state().protocolSession().branches().hasFailed();
         } catch (JMSException e) {
             // The context is closed, or could not even open its session.
             return true;
@@ -60,12 +42,11 @@ final class EponaXAContext extends EponaContext implements PoolableXAContext {
     @Override
     public void forgetEndedBranch() {
         UncheckedJmsCalls.run(
-                () -> session().core().protocolSession().branches().forgetEndedBranch());
+                () -> session().state().protocolSession().branches().forgetEndedBranch());
     }
 
     @Override
     public JMSContext getContext() {
         return this;
     }
-
 }

@@ -24,7 +24,7 @@ final class EponaXAResource implements XAResource {
     private static final int SCAN_FLAGS = TMSTARTRSCAN | TMENDRSCAN;
     private static final long DEFAULT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(5);
 
-    private final JmsSessionState core;
+    private final JmsSessionState state;
     private final ResumableConnection link;
     private final SessionXaBranches branches;
     /** 0 for the broker's default. */
@@ -34,16 +34,16 @@ final class EponaXAResource implements XAResource {
 
     private volatile boolean isScanning;
 
-    private EponaXAResource(JmsSessionState core) {
-        this.core = core;
-        this.link = core.connectionLink();
-        this.branches = core.protocolSession().branches();
+    private EponaXAResource(JmsSessionState state) {
+        this.state = state;
+        this.link = state.connectionLink();
+        this.branches = state.protocolSession().branches();
     }
 
     /** Creates the resource and registers it with the session. */
-    static EponaXAResource of(JmsSessionState core) {
-        EponaXAResource resource = new EponaXAResource(core);
-        core.protocolSession().branches().setResource(resource);
+    static EponaXAResource of(JmsSessionState state) {
+        EponaXAResource resource = new EponaXAResource(state);
+        state.protocolSession().branches().setResource(resource);
         return resource;
     }
 
@@ -93,12 +93,12 @@ final class EponaXAResource implements XAResource {
                 };
         BranchXid branch = own(xid);
         call(() -> {
-            core.checkOpen();
+            state.checkOpen();
             branches.start(
                     branch,
                     kind,
                     TimeUnit.SECONDS.toMillis(timeoutSeconds),
-                    core.dispatcher().isCurrent());
+                    state.dispatcher().isCurrent());
             return null;
         });
     }
@@ -185,7 +185,7 @@ final class EponaXAResource implements XAResource {
         int seconds = timeoutSeconds;
         if (seconds == 0 && defaultSeconds == 0) {
             long askedMs = call(() -> {
-                core.checkOpen();
+                state.checkOpen();
                 return branches.queryDefaultTimeoutMs();
             });
             long knownMs = askedMs == 0 ? DEFAULT_TIMEOUT_MS : askedMs;

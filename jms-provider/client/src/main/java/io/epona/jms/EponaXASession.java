@@ -1,28 +1,11 @@
 package io.epona.jms;
 
-import jakarta.jms.BytesMessage;
-import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
-import jakarta.jms.MapMessage;
-import jakarta.jms.Message;
-import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageListener;
-import jakarta.jms.MessageProducer;
-import jakarta.jms.ObjectMessage;
-import jakarta.jms.Queue;
-import jakarta.jms.QueueBrowser;
 import jakarta.jms.QueueSession;
 import jakarta.jms.Session;
-import jakarta.jms.StreamMessage;
-import jakarta.jms.TemporaryQueue;
-import jakarta.jms.TemporaryTopic;
-import jakarta.jms.TextMessage;
-import jakarta.jms.Topic;
 import jakarta.jms.TopicSession;
-import jakarta.jms.TopicSubscriber;
 import jakarta.jms.XAQueueSession;
 import jakarta.jms.XATopicSession;
-import java.io.Serializable;
 import javax.transaction.xa.XAResource;
 
 /**
@@ -37,26 +20,26 @@ final class EponaXASession extends EponaSession implements XAQueueSession, XATop
     private final XAResource resource;
 
     EponaXASession(EponaSession session) {
-        super(session.core(), session.domain());
+        super(session.state(), session.domain());
         this.session = session;
-        this.resource = EponaXAResource.of(session.core());
+        this.resource = EponaXAResource.of(session.state());
     }
 
     @Override
     public Session getSession() throws JMSException {
-        core().checkOpen();
+        state().checkOpen();
         return session;
     }
 
     @Override
     public QueueSession getQueueSession() throws JMSException {
-        core().checkOpen();
+        state().checkOpen();
         return session;
     }
 
     @Override
     public TopicSession getTopicSession() throws JMSException {
-        core().checkOpen();
+        state().checkOpen();
         return session;
     }
 
@@ -64,5 +47,4 @@ final class EponaXASession extends EponaSession implements XAQueueSession, XATop
     public XAResource getXAResource() {
         return resource;
     }
-
 }

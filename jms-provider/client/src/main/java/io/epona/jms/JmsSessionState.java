@@ -260,13 +260,13 @@ final class JmsSessionState {
     }
 
     /** Opens a consumer of a named subscription; an unshared durable one needs a client id. */
-    EponaConsumer openConsumer(EponaDestination topic, String name, String selector, SubscriptionOptions terms)
+    EponaConsumer openConsumer(EponaDestination topic, String name, String selector, SubscriptionOptions options)
             throws JMSException {
         checkOpen();
-        if (terms.isDurable() && !terms.isShared()) {
+        if (options.isDurable() && !options.isShared()) {
             connection.requireClientId("subscription=" + name);
         }
-        return open(topic, DestinationValidator.subscription(topic, name, selector, terms));
+        return open(topic, DestinationValidator.subscription(topic, name, selector, options));
     }
 
     private EponaConsumer open(EponaDestination destination, ConsumerDestinationSpec source) throws JMSException {

@@ -21,7 +21,7 @@ final class SessionCloser {
 
     private final JmsSessionState session;
     private final SessionOwnerConnection connection;
-    private final MessageListenerDispatcher thread;
+    private final MessageListenerDispatcher dispatcher;
     private final CompletionListenerDispatcher completions;
     /** Held while the session is closed at the broker. */
     private final ReentrantLock ending = new ReentrantLock();
@@ -29,7 +29,7 @@ final class SessionCloser {
     SessionCloser(JmsSessionState session, SessionOwnerConnection connection) {
         this.session = session;
         this.connection = connection;
-        this.thread = session.dispatcher();
+        this.dispatcher = session.dispatcher();
         this.completions = session.completions();
     }
 
@@ -55,9 +55,9 @@ final class SessionCloser {
 
     /** Stops dispatch and ends blocked receives, including those inside a listener. */
     void stopListening() {
-        thread.stopListening();
+        dispatcher.stopListening();
         session.endReceives(null, true);
-        endReceivesOf(thread.current(null), true);
+        endReceivesOf(dispatcher.current(null), true);
         endReceivesOf(completions.thread(), true);
     }
 
@@ -72,8 +72,8 @@ final class SessionCloser {
      * it.
      */
     void endListener(ConsumerWithListener consumer) {
-        if (!thread.isCurrent() && !completions.isListenerThread()) {
-            endReceivesOf(thread.current(consumer), true);
+        if (!dispatcher.isCurrent() && !completions.isListenerThread()) {
+            endReceivesOf(dispatcher.current(consumer), true);
             awaitListener(consumer);
         }
     }
@@ -84,7 +84,7 @@ final class SessionCloser {
      * @param consumer whose listener to wait for, null for any
      */
     void awaitListener(ConsumerWithListener consumer) {
-        await(timeoutMs -> thread.poll(consumer, timeoutMs), () -> thread.current(consumer));
+        await(timeoutMs -> dispatcher.poll(consumer, timeoutMs), () -> dispatcher.current(consumer));
     }
 
     /** Blocks until completion listeners have returned. */

@@ -26,8 +26,7 @@ final class DemoAutoAcknowledgeConsumer implements DemoWorkerThread.Job {
     public void run(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.connect();
                 Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-                MessageConsumer consumer =
-                        session.createConsumer(DemoWorkload.destination(session, destination))) {
+                MessageConsumer consumer = session.createConsumer(DemoWorkload.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(POLL_MS);

@@ -25,8 +25,7 @@ final class DemoTransactedConsumer implements DemoWorkerThread.Job {
     public void run(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.connect();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
-                MessageConsumer consumer =
-                        session.createConsumer(DemoWorkload.destination(session, destination))) {
+                MessageConsumer consumer = session.createConsumer(DemoWorkload.destination(session, destination))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS);

@@ -1,7 +1,7 @@
 package io.epona.demo;
 
-import jakarta.jms.Connection;
 import jakarta.jms.BytesMessage;
+import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;

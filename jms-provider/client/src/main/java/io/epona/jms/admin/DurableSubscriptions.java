@@ -1,10 +1,10 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.message.JmsMessageDecoder;
-import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.BrowserSnapshot;
-import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.message.JmsMessageDecoder;
+import io.epona.jms.receive.BrowserEnumeration;
+import io.epona.jms.receive.BrowserSnapshot;
+import io.epona.jms.receive.InboundDelivery;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -56,10 +56,10 @@ public final class CheckedTransactions implements AutoCloseable {
      * @param checker null for a process that only sends; another process of the group must then have one
      */
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
-        BrokerUriAndCredentials way = new BrokerUriAndCredentials(
+        BrokerUriAndCredentials target = new BrokerUriAndCredentials(
                 EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
         ResumableConnection link = ResumableConnection.connect(
-                way, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
+                target, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {

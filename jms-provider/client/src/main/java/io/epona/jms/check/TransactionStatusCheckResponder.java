@@ -52,7 +52,7 @@ final class TransactionStatusCheckResponder implements MessageListener {
     public void onMessage(Message request) {
         boolean isAnswered = false;
         try {
-            isAnswered = answer(request);
+            isAnswered = respond(request);
         } catch (JMSException e) {
             LOG.warn("transaction check failed: group={}", settings.group(), e);
         } finally {
@@ -73,7 +73,7 @@ final class TransactionStatusCheckResponder implements MessageListener {
     }
 
     /** Returns whether the transaction is now decided. */
-    private boolean answer(Message request) throws JMSException {
+    private boolean respond(Message request) throws JMSException {
         String id = request.getBody(String.class);
         BranchXid xid = BranchXid.parse(request.getStringProperty(TransactionStatusCheckProtocol.XID));
         Outcome outcome = outcome(id);

@@ -54,10 +54,10 @@ public final class EponaObjectFactory implements ObjectFactory {
         try {
             return create(reference);
         } catch (IllegalArgumentException e) {
-            NamingException refusal = new NamingException(
+            NamingException rejection = new NamingException(
                     "invalid JNDI reference: class=" + reference.getClassName() + " reason=" + e.getMessage());
-            refusal.initCause(e);
-            throw refusal;
+            rejection.initCause(e);
+            throw rejection;
         }
     }
 

@@ -116,10 +116,10 @@ final class JndiBindings {
         try {
             return constructor.apply(value);
         } catch (IllegalArgumentException e) {
-            ConfigurationException refusal =
+            ConfigurationException rejection =
                     new ConfigurationException("invalid value: property=" + key + " reason=" + e.getMessage());
-            refusal.initCause(e);
-            throw refusal;
+            rejection.initCause(e);
+            throw rejection;
         }
     }
 

@@ -39,9 +39,9 @@ final class JndiCredentials {
         try {
             Credentials.of(login.user, login.password);
         } catch (JMSException e) {
-            ConfigurationException refusal = refused(Context.SECURITY_PRINCIPAL, e.getMessage());
-            refusal.initCause(e);
-            throw refusal;
+            ConfigurationException rejection = refused(Context.SECURITY_PRINCIPAL, e.getMessage());
+            rejection.initCause(e);
+            throw rejection;
         }
         return login;
     }

@@ -69,9 +69,9 @@ final class ReadOnlyJndiContext implements Context {
         try {
             return level.create(String.join("/", Collections.list(rest.getAll())));
         } catch (IllegalArgumentException e) {
-            InvalidNameException refusal = new InvalidNameException(e.getMessage());
-            refusal.initCause(e);
-            throw refusal;
+            InvalidNameException rejection = new InvalidNameException(e.getMessage());
+            rejection.initCause(e);
+            throw rejection;
         }
     }
 

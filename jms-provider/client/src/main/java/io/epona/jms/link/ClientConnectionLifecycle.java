@@ -38,7 +38,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private final InboundFrameRouter router;
     private final Consumer<ClientErrorCodeAndText> onFailure;
     private final BrokerDialer dialer;
-    private final ReconnectScheduler resumption;
+    private final ReconnectScheduler reconnects;
     private final ClientHeartbeats heartbeats;
     private final DamagedMessageResendLimit resends = new DamagedMessageResendLimit();
     private ClientConnectionIdentity identity;
@@ -85,7 +85,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         this.onFailure = onFailure;
         router = new InboundFrameRouter(routes, this::checkResumed);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
-        resumption = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
+        reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new ClientHeartbeats(loop, writer);
     }
 
@@ -219,7 +219,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             moveTo(ClientConnectionState.LIVE);
             waiting.complete(null);
         } else {
-            resumption.onWelcomed();
+            reconnects.onWelcomed();
             resuming.clear();
             resuming.addAll(routes.sessions());
             temporaryNames.reopen(writer);
@@ -254,8 +254,8 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             LOG.info(
                     "connection resumed: broker={} lostForMs={}",
                     reader.link().remoteAddress(),
-                    resumption.lostForMs());
-            resumption.onLive();
+                    reconnects.lostForMs());
+            reconnects.onLive();
         }
     }
 
@@ -337,7 +337,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             moveTo(ClientConnectionState.LOST);
             LOG.warn("connection lost: code={} reason={}", reason.code().label(), reason.text());
             routes.sessions().forEach(session -> session.events().onLinkLost());
-            resumption.onLost(reason.text());
+            reconnects.onLost(reason.text());
         }
     }
 
@@ -346,7 +346,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             fail(reason);
         } else if (wasWelcomed) {
             routes.sessions().forEach(session -> session.events().onLinkLost());
-            resumption.onLost(reason.text());
+            reconnects.onLost(reason.text());
         } else {
             dialer.fail(reason);
         }
@@ -355,7 +355,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private void onRoundFailed(ClientErrorCodeAndText reason) {
         dropUnwelcomed();
         if (state == ClientConnectionState.LOST) {
-            resumption.onRoundFailed(reason.text());
+            reconnects.onRoundFailed(reason.text());
         } else if (dialer.isWorthRetrying() && loop.nowNs() - firstDeadlineNs < 0) {
             // A cluster may be in the middle of a leader election.
             if (state == ClientConnectionState.GREETING) {
@@ -386,7 +386,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private void onResumeTimeout(String reason) {
         fail(new ClientErrorCodeAndText(
                 ErrorCode.CONNECT_FAILED,
-                "connection could not be resumed in time: lostForMs=" + resumption.lostForMs() + " tried=" + reason));
+                "connection could not be resumed in time: lostForMs=" + reconnects.lostForMs() + " tried=" + reason));
     }
 
     private void fail(ClientErrorCodeAndText reason) {
@@ -396,7 +396,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
                 "connection failed permanently: code={} reason={}",
                 reason.code().label(),
                 reason.text());
-        resumption.stop();
+        reconnects.stop();
         endReader();
         routes.sessions().forEach(session -> session.fail(reason));
         onFailure.accept(reason);
@@ -414,7 +414,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     void close(Runnable whenClosed) {
         moveTo(ClientConnectionState.CLOSED);
         closed.thenRun(whenClosed);
-        resumption.stop();
+        reconnects.stop();
         ClientErrorCodeAndText reason = new ClientErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
         routes.sessions().forEach(session -> session.fail(reason));
         fail(waiting, reason);

@@ -35,15 +35,15 @@ final class ClientScramHandshake {
      * stopped by the time it finishes.
      */
     void onChallenge(ClientFrameReader reader, String challenge) {
-        platform.offload(() -> answer(reader, challenge), "epona-client-proof");
+        platform.offload(() -> respond(reader, challenge), "epona-client-proof");
     }
 
-    private void answer(ClientFrameReader reader, String challenge) {
+    private void respond(ClientFrameReader reader, String challenge) {
         try {
             OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, credentials::keys));
             EventLoops.execute(loop, () -> reader.writeNow(proof));
         } catch (ScramException e) {
-            EventLoops.execute(loop, () -> reader.end(refusal(e)));
+            EventLoops.execute(loop, () -> reader.end(rejection(e)));
         }
     }
 
@@ -52,11 +52,11 @@ final class ClientScramHandshake {
             client.checkServer(serverFinal);
             onDone.run();
         } catch (ScramException e) {
-            reader.end(refusal(e));
+            reader.end(rejection(e));
         }
     }
 
-    private ClientErrorCodeAndText refusal(ScramException e) {
+    private ClientErrorCodeAndText rejection(ScramException e) {
         return new ClientErrorCodeAndText(
                 ErrorCode.AUTHENTICATION_FAILED,
                 "broker failed authentication: user=" + credentials.user() + " reason=" + e.getMessage());

@@ -1,7 +1,5 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.protocol.EponaUri;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.BrowseRequestSender;
@@ -17,12 +15,14 @@ import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.XaSessionTransport;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.function.IntFunction;
@@ -59,7 +59,14 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     private boolean isEnded;
 
-    ClientSession(XaSessionTransport link, int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, long producerId, boolean isTransacted) {
+    ClientSession(
+            XaSessionTransport link,
+            int sessionNumber,
+            EponaUri uri,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
+            long producerId,
+            boolean isTransacted) {
         this.link = link;
         this.producerId = producerId;
         this.sessionNumber = sessionNumber;
@@ -70,11 +77,23 @@ public final class ClientSession implements SessionXaBranches.Owner {
         acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, monitor, consumers);
         transaction = new LocalTransactionState(sends, consumers);
         flow = new ConsumerFlowControl(writer, consumers.fence());
-        ConsumerOpener consumerOpening = new ConsumerOpener(sessionNumber, uri, writer, monitor, consumers, flow, requests, link::report);
-        branches = new SessionXaBranches(sessionNumber, uri, writer, monitor, this, link, sends, consumers, acknowledgements, requests);
-        ClientSessionOpener opening = new ClientSessionOpener(writer, monitor, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
-        receiving =
-                new ClientSessionReceiver(sessionNumber, uri, writer, monitor, link, consumers, flow, consumerOpening, acknowledgements, requests);
+        ConsumerOpener consumerOpening =
+                new ConsumerOpener(sessionNumber, uri, writer, monitor, consumers, flow, requests, link::report);
+        branches = new SessionXaBranches(
+                sessionNumber, uri, writer, monitor, this, link, sends, consumers, acknowledgements, requests);
+        ClientSessionOpener opening = new ClientSessionOpener(
+                writer, monitor, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
+        receiving = new ClientSessionReceiver(
+                sessionNumber,
+                uri,
+                writer,
+                monitor,
+                link,
+                consumers,
+                flow,
+                consumerOpening,
+                acknowledgements,
+                requests);
         transactions =
                 new SessionTransactionControl(monitor, this, sends, transaction, requests, receiving, isTransacted);
         sender = new ClientSessionSender(uri, writer, monitor, this, link, sends, branches, transactions);
@@ -82,7 +101,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
         administration = new AdminRequestSender(monitor, requests, link);
         loader = new ServerSessionLoader(writer, monitor, link, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
-        events = new ClientSessionEventHandler(sessionNumber, uri, monitor, openRequest.number(), producerId, sends, requests, opening);
+        events = new ClientSessionEventHandler(
+                sessionNumber, uri, monitor, openRequest.number(), producerId, sends, requests, opening);
     }
 
     public ClientSessionLock monitor() {
@@ -228,8 +248,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
-            last = requests.begin(
-                    number -> SessionRequestEncoder.closeSession(number, sessionNumber), this::release);
+            last = requests.begin(number -> SessionRequestEncoder.closeSession(number, sessionNumber), this::release);
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
@@ -320,9 +339,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
             RequestsAwaitingResponse.Request request = requests.call(
                     number -> SessionRequestEncoder.unsubscribe(number, subscription),
                     "unsubscribe subscription=" + subscription);
-            ClientErrorCodeAndText refusal = request.rejection();
+            ClientErrorCodeAndText rejection = request.rejection();
             boolean wasDoneBefore =
-                    request.isRepeated() && refusal != null && refusal.code() == ErrorCode.NO_SUCH_SUBSCRIPTION;
+                    request.isRepeated() && rejection != null && rejection.code() == ErrorCode.NO_SUCH_SUBSCRIPTION;
             if (!wasDoneBefore) {
                 request.throwIfRejected();
             }

@@ -23,7 +23,9 @@ final class ClientSessionEventHandler {
     private final ClientSessionOpener opening;
 
     ClientSessionEventHandler(
-            int sessionNumber, EponaUri uri, ClientSessionLock monitor,
+            int sessionNumber,
+            EponaUri uri,
+            ClientSessionLock monitor,
             int openRequest,
             long producerId,
             SendFlowControlWindow sends,
@@ -31,8 +33,8 @@ final class ClientSessionEventHandler {
             ClientSessionOpener opening) {
         this.monitor = monitor;
         this.openRequest = openRequest;
-        this.openFrame = SessionRequestEncoder.openSession(
-                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri));
+        this.openFrame =
+                SessionRequestEncoder.openSession(openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri));
         this.sends = sends;
         this.requests = requests;
         this.opening = opening;
@@ -90,11 +92,11 @@ final class ClientSessionEventHandler {
         });
     }
 
-    void onResponse(int request, ClientErrorCodeAndText refusal) {
+    void onResponse(int request, ClientErrorCodeAndText rejection) {
         locked(() -> {
-            requests.complete(request, refusal);
-            if (request == openRequest && refusal != null) {
-                monitor.fail(refusal);
+            requests.complete(request, rejection);
+            if (request == openRequest && rejection != null) {
+                monitor.fail(rejection);
             }
         });
     }

@@ -1,15 +1,15 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientSessionLock;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.SessionPhase;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionPhase;
 import io.epona.jms.xa.UnpreparedXaWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,8 @@ final class ClientSessionOpener {
     private boolean isSessionAnswered;
 
     ClientSessionOpener(
-            ClientFrameWriter writer, ClientSessionLock monitor,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
             SendFlowControlWindow sends,
             ConsumerOpener consumers,
             AcknowledgementBatcher acknowledgements,

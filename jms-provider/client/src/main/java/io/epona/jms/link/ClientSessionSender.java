@@ -1,15 +1,15 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.protocol.EponaUri;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.receive.SessionTransport;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.UnpreparedXaWork;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 
@@ -32,7 +32,9 @@ public final class ClientSessionSender {
     private final int timeoutMs;
 
     ClientSessionSender(
-            EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
+            EponaUri uri,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
             SessionXaBranches.Owner session,
             SessionTransport link,
             SendFlowControlWindow sends,

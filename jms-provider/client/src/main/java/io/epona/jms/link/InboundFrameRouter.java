@@ -38,7 +38,7 @@ import org.agrona.DirectBuffer;
 /** Decodes incoming frames and dispatches them to their session or consumer. Event loop only. */
 final class InboundFrameRouter {
     private final FrameRoutingTable routes;
-    private final Runnable afterAnswer;
+    private final Runnable afterResponse;
     private final InboundDeliveryBatch arrivals = new InboundDeliveryBatch();
 
     private final DeliveryDecoder delivery = new DeliveryDecoder();
@@ -47,10 +47,10 @@ final class InboundFrameRouter {
     private final ProducerCreditDecoder credit = new ProducerCreditDecoder();
     private final AcknowledgeConfirmedDecoder acknowledgeConfirmed = new AcknowledgeConfirmedDecoder();
 
-    /** @param afterAnswer runs after each response that may be the last one that a resume waits for */
-    InboundFrameRouter(FrameRoutingTable routes, Runnable afterAnswer) {
+    /** @param afterResponse runs after each response that may be the last one that a resume waits for */
+    InboundFrameRouter(FrameRoutingTable routes, Runnable afterResponse) {
         this.routes = routes;
-        this.afterAnswer = afterAnswer;
+        this.afterResponse = afterResponse;
     }
 
     /** Returns false if the frame is not of a type that a broker sends. */
@@ -176,7 +176,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.session(frame.session());
         if (session != null) {
             session.events().onCredit(frame.bytes());
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -191,7 +191,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.session(frame.session());
         if (session != null) {
             session.events().onOpened(frame);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -206,7 +206,7 @@ final class InboundFrameRouter {
                 refused.add(each.deliveryId());
             }
             consumer.events().onOpened(request, consumer, refused, hasHoldEnded);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -249,7 +249,7 @@ final class InboundFrameRouter {
                             frame.priority(),
                             frame.afterMessage(),
                             frame.complete() != 0);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -257,7 +257,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             session.administration().onListed(frame);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -265,7 +265,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             session.administration().onInspected(frame);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -273,7 +273,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             session.administration().onHandled(frame);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -289,7 +289,7 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(request);
         if (session != null) {
             session.administration().onResponse((int) request, response);
-            afterAnswer.run();
+            afterResponse.run();
         }
     }
 
@@ -313,10 +313,10 @@ final class InboundFrameRouter {
         ClientSession session = routes.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            ClientErrorCodeAndText refusal =
+            ClientErrorCodeAndText rejection =
                     code == 0 ? null : new ClientErrorCodeAndText(ErrorCode.of(code), frame.text());
-            session.events().onResponse((int) frame.request(), refusal);
-            afterAnswer.run();
+            session.events().onResponse((int) frame.request(), rejection);
+            afterResponse.run();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.epona.jms.link;
 
-import io.epona.protocol.UriOption;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.session.ClientErrorCodeAndText;
@@ -11,6 +10,7 @@ import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
 import jakarta.jms.JMSException;
@@ -137,7 +137,11 @@ public final class ResumableConnection implements XaSessionTransport {
         int number = routes.nextSession();
         ClientSession session = new ClientSession(
                 this,
-                number, uri, writer, new ClientSessionLock(loop, runtime.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)), newProducerId(),
+                number,
+                uri,
+                writer,
+                new ClientSessionLock(loop, runtime.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
+                newProducerId(),
                 isTransacted);
         try {
             execute(() -> lifecycle.add(number, session));

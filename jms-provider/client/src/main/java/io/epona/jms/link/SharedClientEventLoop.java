@@ -9,7 +9,7 @@ final class SharedClientEventLoop {
     /**
      * Created eagerly: an application server may have closed the class loader by the time the last connection closes.
      */
-    private final ClassLoaderLeakWorkaround traces = new ClassLoaderLeakWorkaround();
+    private final ClassLoaderLeakWorkaround leakWorkaround = new ClassLoaderLeakWorkaround();
 
     private final ClientPlatform platform;
     private Lease lease;
@@ -54,7 +54,7 @@ final class SharedClientEventLoop {
         if (unused != null) {
             unused.end();
             AsyncLogger.flush();
-            traces.clear();
+            leakWorkaround.clear();
         }
     }
 

@@ -76,9 +76,9 @@ public final class TemporaryDestinationRegistry {
                 .request(
                         number -> SessionRequestEncoder.deleteTemporary(number, kind, text),
                         "delete temporary destination=" + text);
-        ClientErrorCodeAndText refusal = request.rejection();
+        ClientErrorCodeAndText rejection = request.rejection();
         boolean wasDoneBefore =
-                request.isRepeated() && refusal != null && refusal.code() == ErrorCode.INVALID_DESTINATION;
+                request.isRepeated() && rejection != null && rejection.code() == ErrorCode.INVALID_DESTINATION;
         if (!wasDoneBefore) {
             request.throwIfRejected();
         }

@@ -132,7 +132,7 @@ public final class DeserializationFilter {
     final class Check implements ObjectInputFilter {
         private final int serialisedLength;
         private long remainingElements;
-        private String refusal;
+        private String rejection;
 
         private Check(int serialisedLength) {
             this.serialisedLength = serialisedLength;
@@ -141,8 +141,8 @@ public final class DeserializationFilter {
         }
 
         /** Why the object was rejected, null if it was not. */
-        String refusal() {
-            return refusal;
+        String rejection() {
+            return rejection;
         }
 
         @Override
@@ -168,7 +168,7 @@ public final class DeserializationFilter {
         }
 
         private Status refuse(String reason) {
-            refusal = reason;
+            rejection = reason;
             return Status.REJECTED;
         }
     }

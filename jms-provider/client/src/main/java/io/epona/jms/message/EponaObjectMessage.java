@@ -65,8 +65,8 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
                 | StackOverflowError
                 | LinkageError
                 | AssertionError e) {
-            if (check != null && check.refusal() != null) {
-                throw MessageExceptionFactory.invalid(check.refusal(), e);
+            if (check != null && check.rejection() != null) {
+                throw MessageExceptionFactory.invalid(check.rejection(), e);
             }
             throw MessageExceptionFactory.invalid("object cannot be deserialised: cause=" + e, e);
         }

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
@@ -31,7 +31,7 @@ public final class AcknowledgementBatcher {
     private final SessionConsumerSet consumers;
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
     private final Runnable beforeFlush = this::writeScheduled;
-    private final Runnable askScheduled = this::askScheduled;
+    private final Runnable onConfirmationTimer = this::onConfirmationTimer;
     private long lastSequence;
     /** The last sequence for which a confirmation was requested. */
     private long requestedSequence;
@@ -40,9 +40,10 @@ public final class AcknowledgementBatcher {
     private boolean isScheduled;
 
     /** The timer that requests a confirmation; null while there is none. */
-    private Future<?> askTimer;
+    private Future<?> confirmationTimer;
 
-    public AcknowledgementBatcher(int sessionNumber, ClientFrameWriter writer, ClientSessionLock monitor, SessionConsumerSet consumers) {
+    public AcknowledgementBatcher(
+            int sessionNumber, ClientFrameWriter writer, ClientSessionLock monitor, SessionConsumerSet consumers) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
         this.monitor = monitor;
@@ -108,23 +109,23 @@ public final class AcknowledgementBatcher {
     }
 
     private void requestConfirmationLater() {
-        if (askTimer == null) {
-            askTimer = writer.schedule(askScheduled, CONFIRM_MS);
+        if (confirmationTimer == null) {
+            confirmationTimer = writer.schedule(onConfirmationTimer, CONFIRM_MS);
         }
     }
 
     /** Cancels the timer, which would keep the closed session and its buffers in memory. */
     public void close() {
-        if (askTimer != null) {
-            askTimer.cancel(false);
+        if (confirmationTimer != null) {
+            confirmationTimer.cancel(false);
         }
     }
 
     /** Event loop, without the lock. */
-    private void askScheduled() {
+    private void onConfirmationTimer() {
         monitor.lock();
         try {
-            askTimer = null;
+            confirmationTimer = null;
             requestConfirmation();
         } finally {
             monitor.unlock();
@@ -175,7 +176,6 @@ public final class AcknowledgementBatcher {
     public boolean awaitConfirmed(CloseDeadline limit) {
         writeAndRequestConfirmation();
         long sequence = lastSequence;
-        return monitor
-                .awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, limit);
+        return monitor.awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, limit);
     }
 }

@@ -1,9 +1,9 @@
 package io.epona.jms.receive;
 
-import io.epona.protocol.EponaUri;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
@@ -22,7 +22,8 @@ public final class BrowseRequestSender {
     /** The snapshots that await a response, by request number. */
     private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
 
-    public BrowseRequestSender(int sessionNumber, EponaUri uri, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
+    public BrowseRequestSender(
+            int sessionNumber, EponaUri uri, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.monitor = monitor;

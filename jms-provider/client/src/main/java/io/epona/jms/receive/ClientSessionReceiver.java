@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.RequestsAwaitingResponse;
@@ -40,7 +40,10 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     private int lazyCount;
 
     public ClientSessionReceiver(
-            int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
+            int sessionNumber,
+            EponaUri uri,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
             SessionTransport link,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
@@ -58,8 +61,10 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.refetch = new MessageGroupRefetcher(monitor, consumers, flow, requests);
-        this.lifecycle = new ConsumerLifecycle(uri, monitor, link, this, consumers, opening, acknowledgements, requests);
-        this.recovery = new ConsumerRollbackHandler(sessionNumber, monitor, consumers, flow, acknowledgements, lifecycle);
+        this.lifecycle =
+                new ConsumerLifecycle(uri, monitor, link, this, consumers, opening, acknowledgements, requests);
+        this.recovery =
+                new ConsumerRollbackHandler(sessionNumber, monitor, consumers, flow, acknowledgements, lifecycle);
     }
 
     public ConsumerLifecycle lifecycle() {

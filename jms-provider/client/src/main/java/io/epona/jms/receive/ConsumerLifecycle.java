@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.protocol.EponaUri;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.EponaUri;
 import jakarta.jms.JMSException;
 
 /**
@@ -20,7 +20,8 @@ public final class ConsumerLifecycle {
     private final RequestsAwaitingResponse requests;
 
     ConsumerLifecycle(
-            EponaUri uri, ClientSessionLock monitor,
+            EponaUri uri,
+            ClientSessionLock monitor,
             SessionTransport link,
             ConsumerFrameHandler events,
             SessionConsumerSet consumers,
@@ -41,8 +42,8 @@ public final class ConsumerLifecycle {
     public ClientConsumer open(ConsumerDestinationSpec source) throws JMSException {
         String what = "open consumer destination=" + source.destination() + " subscription=" + source.subscription();
         monitor.lock();
-        ClientConsumer consumer = new ClientConsumer(
-                link.nextConsumer(), events, source, new PrefetchCredit(uri), consumers.waiting());
+        ClientConsumer consumer =
+                new ClientConsumer(link.nextConsumer(), events, source, new PrefetchCredit(uri), consumers.waiting());
         try {
             monitor.await(() -> monitor.isLinked() && !requests.isSealed(), monitor.responseWait(what));
             consumers.add(consumer);
@@ -86,8 +87,7 @@ public final class ConsumerLifecycle {
                 monitor.signalArrival();
             }
             monitor.awaitAnswer(
-                    () -> consumer.state() == ClientConsumer.State.CLOSED
-                            || !monitor.isOnLink(),
+                    () -> consumer.state() == ClientConsumer.State.CLOSED || !monitor.isOnLink(),
                     link.closeDeadline(),
                     "consumerClose");
         } finally {

@@ -1,10 +1,10 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionLock;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.protocol.EponaUri;
 import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.EponaUri;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +30,10 @@ public final class ConsumerOpener {
 
     /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpener(
-            int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
+            int sessionNumber,
+            EponaUri uri,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests,
@@ -93,9 +96,8 @@ public final class ConsumerOpener {
         DeliveriesReclaimedOnResume held =
                 isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
-        writer
-                .write(SessionRequestEncoder.openConsumer(
-                        request.number(), sessionNumber, consumer, uri, isResumed, piece));
+        writer.write(
+                SessionRequestEncoder.openConsumer(request.number(), sessionNumber, consumer, uri, isResumed, piece));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
             writer.write(SessionRequestEncoder.heldMore(consumer.number(), piece));
@@ -146,11 +148,11 @@ public final class ConsumerOpener {
     }
 
     private void onAnswered(ClientConsumer consumer) {
-        ClientErrorCodeAndText refusal = consumer.openRequest().rejection();
-        if (refusal == null) {
+        ClientErrorCodeAndText rejection = consumer.openRequest().rejection();
+        if (rejection == null) {
             onOpened(consumer);
         } else {
-            onRefused(consumer, refusal);
+            onRefused(consumer, rejection);
         }
         unanswered.remove(consumer);
         onAnswer.run();
@@ -171,16 +173,16 @@ public final class ConsumerOpener {
         monitor.signalArrival();
     }
 
-    private void onRefused(ClientConsumer consumer, ClientErrorCodeAndText refusal) {
+    private void onRefused(ClientConsumer consumer, ClientErrorCodeAndText rejection) {
         // The subscription is deleted or has another owner, so all its deliveries are lost.
         consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
         if (consumer.state() == ClientConsumer.State.CLOSING) {
             requests.complete(consumer.closeRequest().number(), null);
         } else if (consumer.state() == ClientConsumer.State.OPEN) {
-            consumer.fail(refusal);
+            consumer.fail(rejection);
             consumer.arrived();
             monitor.signalArrival();
-            onConsumerLost.accept(refusal);
+            onConsumerLost.accept(rejection);
         }
     }
 }

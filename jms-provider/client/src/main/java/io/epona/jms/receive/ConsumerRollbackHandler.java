@@ -16,7 +16,8 @@ public final class ConsumerRollbackHandler {
     private final ConsumerLifecycle lifecycle;
 
     ConsumerRollbackHandler(
-            int sessionNumber, ClientSessionLock monitor,
+            int sessionNumber,
+            ClientSessionLock monitor,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             AcknowledgementBatcher acknowledgements,

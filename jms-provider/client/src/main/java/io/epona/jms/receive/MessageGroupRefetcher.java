@@ -64,12 +64,9 @@ final class MessageGroupRefetcher {
         if (!fence.isDraining()) {
             return false;
         }
-        monitor
-                .awaitUninterruptibly(
-                        () -> !fence.isDraining()
-                                || !monitor.isLinked()
-                                || monitor.isFailedOrClosed(),
-                        monitor.responseWait("return prefetched messages"));
+        monitor.awaitUninterruptibly(
+                () -> !fence.isDraining() || !monitor.isLinked() || monitor.isFailedOrClosed(),
+                monitor.responseWait("return prefetched messages"));
         return true;
     }
 }

@@ -23,7 +23,8 @@ public final class ServerSessionLoader {
     private final ConsumerFlowControl flow;
 
     public ServerSessionLoader(
-            ClientFrameWriter writer, ClientSessionLock monitor,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
             SessionTransport link,
             RequestsAwaitingResponse requests,
             ClientSessionReceiver receiving,

@@ -69,7 +69,7 @@ public final class SessionRequestEncoder {
             boolean isResumed,
             DeliveriesReclaimedOnResume.Piece held) {
         ConsumerDestinationSpec source = consumer.source();
-        SubscriptionOptions terms = source.options();
+        SubscriptionOptions options = source.options();
         long nextDeliveryId = consumer.deliveries().nextId();
         byte[] selector = source.selector().getBytes(StandardCharsets.UTF_8);
         int maxLength = FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH + HELD_LENGTH * held.count() + selector.length;
@@ -82,14 +82,14 @@ public final class SessionRequestEncoder {
                     .nextDeliveryId(nextDeliveryId)
                     .heldMore(held.countBehind())
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
-                    .from(terms.startPosition().position());
+                    .from(options.startPosition().position());
             open.flags()
                     .clear()
                     .resumed(isResumed)
                     .batches(true)
-                    .durable(terms.isDurable())
-                    .shared(terms.isShared())
-                    .noLocal(terms.isNoLocal())
+                    .durable(options.isDurable())
+                    .shared(options.isShared())
+                    .noLocal(options.isNoLocal())
                     .noReplace(uri.option(UriOption.REPLACE_SUBSCRIPTIONS) == 0)
                     .loads(source.isLoading());
             OpenConsumerEncoder.HeldEncoder group = open.heldCount(held.count());

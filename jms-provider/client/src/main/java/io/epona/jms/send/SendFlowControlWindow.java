@@ -1,7 +1,5 @@
 package io.epona.jms.send;
 
-import io.epona.protocol.EponaUri;
-import io.epona.jms.session.SessionPhase;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.ClientConsumer;
@@ -12,6 +10,8 @@ import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SessionPhase;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
@@ -65,8 +65,7 @@ public final class SendFlowControlWindow {
         this.writer = writer;
         this.monitor = monitor;
         this.log = new UnconfirmedSendLog(
-                uri.option(UriOption.TRANSACTION_REPLAY_BYTES),
-                new UnsettledSendClock(monitor::nowNs));
+                uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(monitor::nowNs));
         this.sendTimeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
     }
 

@@ -33,7 +33,7 @@ public final class UnconfirmedSendLog {
     private final Set<Long> rejectedAhead = new HashSet<>();
 
     private final UnsettledSendClock clock;
-    private final ResendBufferArena chunks = new ResendBufferArena();
+    private final ResendBufferArena arena = new ResendBufferArena();
     /** The rejections that the application has yet to learn. */
     private final Map<Long, ClientErrorCodeAndText> rejections = new HashMap<>();
 
@@ -56,7 +56,7 @@ public final class UnconfirmedSendLog {
 
     /** Keeps a non-transacted message until it is confirmed. */
     UnconfirmedSendOrCommit.Message addSend(EncodedMessageSlice message) {
-        ResendBufferArena.MessageCopy copy = chunks.copyOf(message);
+        ResendBufferArena.MessageCopy copy = arena.copyOf(message);
         long sequence = takeSequence();
         return add(new UnconfirmedSendOrCommit.Message(sequence, sequence, false, copy));
     }
@@ -76,7 +76,7 @@ public final class UnconfirmedSendLog {
         transactionCount++;
         transactionLength += message.length();
         if (isKept) {
-            add(new UnconfirmedSendOrCommit.Message(nextSequence, transactionCount, true, chunks.copyOf(message)));
+            add(new UnconfirmedSendOrCommit.Message(nextSequence, transactionCount, true, arena.copyOf(message)));
             keptCount++;
         } else {
             releaseKept();
@@ -178,7 +178,7 @@ public final class UnconfirmedSendLog {
 
     private void release(UnconfirmedSendOrCommit sent) {
         if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-            chunks.release(message.piece());
+            arena.release(message.piece());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
             commit.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
         }
@@ -186,7 +186,7 @@ public final class UnconfirmedSendLog {
 
     /** See {@link ResendBufferArena#trim}. */
     public void trimBuffers() {
-        chunks.trim();
+        arena.trim();
     }
 
     /** Forgets the sends of the current transaction. */

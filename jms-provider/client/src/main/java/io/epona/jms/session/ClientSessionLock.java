@@ -127,7 +127,8 @@ public final class ClientSessionLock {
 
     public void moveTo(SessionPhase next) {
         if (!phase.permits(next)) {
-            throw new IllegalStateException("illegal session phase transition: session=" + sessionNumber + " from=" + phase + " to=" + next);
+            throw new IllegalStateException(
+                    "illegal session phase transition: session=" + sessionNumber + " from=" + phase + " to=" + next);
         }
         phase = next;
     }

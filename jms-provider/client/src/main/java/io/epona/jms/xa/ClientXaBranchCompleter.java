@@ -34,30 +34,30 @@ final class ClientXaBranchCompleter {
 
     /** Returns {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}. */
     int run(BranchVerb verb) throws JMSException, XAException {
-        XaResponse answer =
+        XaResponse response =
                 switch (verb) {
                     case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
                     case ROLLBACK -> rollBack();
                     default -> requester.requests().request(verb, xid, 0);
                 };
-        boolean isPrepared = verb == BranchVerb.PREPARE && answer.code() == XAResource.XA_OK;
-        boolean isCommittedBefore = answer.code() == XAException.XA_HEURCOM;
-        boolean mayBeRolledBack = answer.code() >= XAException.XA_RBBASE || answer.code() == XAException.XA_HEURHAZ;
+        boolean isPrepared = verb == BranchVerb.PREPARE && response.code() == XAResource.XA_OK;
+        boolean isCommittedBefore = response.code() == XAException.XA_HEURCOM;
+        boolean mayBeRolledBack = response.code() >= XAException.XA_RBBASE || response.code() == XAException.XA_HEURHAZ;
         boolean isUndone = !isCommittedBefore && (verb == BranchVerb.ROLLBACK || mayBeRolledBack);
-        if (isPrepared || isOver(answer.code())) {
-            boolean isCommitted = isCommittedBefore || !isPrepared && !isUndone && answer.isSuccess();
+        if (isPrepared || isOver(response.code())) {
+            boolean isCommitted = isCommittedBefore || !isPrepared && !isUndone && response.isSuccess();
             for (SessionXaBranches each : participants) {
                 each.settle(xid, isCommitted);
             }
         }
-        if (!isPrepared && isOver(answer.code())) {
+        if (!isPrepared && isOver(response.code())) {
             shared.remove(xid);
             for (SessionXaBranches each : participants) {
                 notifyCompleted(each, isUndone);
             }
         }
-        answer.check();
-        return answer.code();
+        response.check();
+        return response.code();
     }
 
     /** Whether the response leaves the sessions nothing more to do for the branch. */
@@ -71,10 +71,7 @@ final class ClientXaBranchCompleter {
         try {
             participants.onCompleted(isUndone);
         } catch (JMSException e) {
-            LOG.warn(
-                    "session cleanup failed after XA branch completed: session={}",
-                    participants.sessionNumber(),
-                    e);
+            LOG.warn("session cleanup failed after XA branch completed: session={}", participants.sessionNumber(), e);
         } finally {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
@@ -95,14 +92,14 @@ final class ClientXaBranchCompleter {
             }
             // The broker may still have the parts of failed sessions, unless it was restarted.
             int lostParts = shared.lostParts(xid);
-            XaResponse answer = requester.requests().request(verb, xid, parts + lostParts);
-            boolean isIncomplete = answer.code() == XAException.XA_RETRY
-                    || parts + lostParts > 0 && answer.isUnknownBranch()
-                    || isBehind && answer.code() == XAException.XAER_PROTO;
+            XaResponse response = requester.requests().request(verb, xid, parts + lostParts);
+            boolean isIncomplete = response.code() == XAException.XA_RETRY
+                    || parts + lostParts > 0 && response.isUnknownBranch()
+                    || isBehind && response.code() == XAException.XAER_PROTO;
             if (!isIncomplete) {
-                return answer;
+                return response;
             } else if (attempt == MAX_ATTEMPTS) {
-                return abort(answer, lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK);
+                return abort(response, lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK);
             }
         }
     }
@@ -133,11 +130,11 @@ final class ClientXaBranchCompleter {
                 speakers.add(each);
             }
         }
-        XaResponse answer = null;
+        XaResponse response = null;
         for (SessionXaBranches each : speakers.isEmpty() ? List.of(requester) : speakers) {
-            answer = each.requests().request(BranchVerb.ROLLBACK, xid, 0);
+            response = each.requests().request(BranchVerb.ROLLBACK, xid, 0);
         }
-        return answer.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(answer) : answer;
+        return response.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(response) : response;
     }
 
     /**

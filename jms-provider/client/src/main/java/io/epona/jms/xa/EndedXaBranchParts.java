@@ -47,12 +47,12 @@ final class EndedXaBranchParts implements Iterable<SessionXaBranchPart> {
     }
 
     /** Forgets the parts of a branch, with their sends and deliveries: they need not be replayed any more. */
-    void drop(BranchXid xid, ResendBufferArena chunks) {
+    void drop(BranchXid xid, ResendBufferArena arena) {
         for (Iterator<SessionXaBranchPart> each = parts.iterator(); each.hasNext(); ) {
             SessionXaBranchPart part = each.next();
             if (part.xid().equals(xid)) {
                 each.remove();
-                part.sends().forEach(chunks::release);
+                part.sends().forEach(arena::release);
                 part.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
             }
         }

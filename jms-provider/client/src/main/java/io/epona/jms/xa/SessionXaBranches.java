@@ -1,14 +1,14 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.protocol.EponaUri;
-import io.epona.jms.session.SessionPhase;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
@@ -36,13 +36,13 @@ public final class SessionXaBranches {
     private final SessionConsumerSet consumers;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
-    private final EndedXaBranchGuard stranded = new EndedXaBranchGuard();
+    private final EndedXaBranchGuard endedGuard = new EndedXaBranchGuard();
     private final EndedXaBranchParts ended;
 
     private final Set<BranchXid> suspended = new HashSet<>();
     private final XaEndRequestTracker ends;
     private final UnpreparedXaWork work;
-    private final XaRequestSender exchange;
+    private final XaRequestSender requestSender;
 
     private int lastPart;
     /** Weak, to detect when no transaction manager can complete the session's branches any more. */
@@ -68,7 +68,10 @@ public final class SessionXaBranches {
     }
 
     public SessionXaBranches(
-            int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor,
+            int sessionNumber,
+            EponaUri uri,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
             Owner owner,
             XaSessionTransport link,
             SendFlowControlWindow sends,
@@ -87,7 +90,7 @@ public final class SessionXaBranches {
         this.ended = new EndedXaBranchParts(consumers.fence());
         this.work = new UnpreparedXaWork(sessionNumber, uri, writer, monitor, sends, ended);
         this.ends = new XaEndRequestTracker(uri, writer, monitor, requests);
-        this.exchange = new XaRequestSender(sessionNumber, monitor, owner, requests, ends);
+        this.requestSender = new XaRequestSender(sessionNumber, monitor, owner, requests, ends);
     }
 
     public UnpreparedXaWork work() {
@@ -95,7 +98,7 @@ public final class SessionXaBranches {
     }
 
     public XaRequestSender requests() {
-        return exchange;
+        return requestSender;
     }
 
     /** Registers the XAResource through which transaction managers reach the session. */
@@ -116,20 +119,20 @@ public final class SessionXaBranches {
      */
     public void checkBranchNotEnded() throws JMSException {
         assert monitor.isHeld();
-        stranded.check();
+        endedGuard.check();
     }
 
     /** Whether {@link #checkBranchNotEnded} throws. Lock held. */
     public boolean isBranchEndedElsewhere() {
         assert monitor.isHeld();
-        return stranded.isBlocked();
+        return endedGuard.isBlocked();
     }
 
     /** Stops {@link #checkBranchNotEnded} from throwing. */
     public void forgetEndedBranch() {
         monitor.lock();
         try {
-            if (stranded.unblock()) {
+            if (endedGuard.unblock()) {
                 owner.wakeConsumers();
             }
         } finally {
@@ -140,7 +143,7 @@ public final class SessionXaBranches {
     /** A message listener of the session has returned. Lock held. */
     public void onListenerReturned() {
         assert monitor.isHeld();
-        stranded.onListenerReturned();
+        endedGuard.onListenerReturned();
     }
 
     /**
@@ -163,7 +166,7 @@ public final class SessionXaBranches {
             boolean isGranted = false;
             try {
                 requests.await(request, "start branch xid=" + xid);
-                exchange.takeResponse(request).check();
+                requestSender.takeResponse(request).check();
                 monitor.checkAlive();
                 isGranted = true;
             } finally {
@@ -176,7 +179,7 @@ public final class SessionXaBranches {
             }
             suspended.remove(xid);
             shared.add(xid, this);
-            if (stranded.onStarted(inListener)) {
+            if (endedGuard.onStarted(inListener)) {
                 owner.wakeConsumers();
             }
         } finally {
@@ -240,7 +243,7 @@ public final class SessionXaBranches {
                 ended.add(part);
                 work.setCurrent(null);
                 if (kind != BranchEnd.SUSPEND) {
-                    stranded.onEnded(xid);
+                    endedGuard.onEnded(xid);
                     monitor.signalArrival();
                 }
             }
@@ -263,14 +266,14 @@ public final class SessionXaBranches {
 
     private void awaitEnd(SessionXaBranchPart part) throws JMSException, XAException {
         requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
-        XaResponse answer = exchange.takeResponse(part.endRequest());
-        if (answer.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
+        XaResponse response = requestSender.takeResponse(part.endRequest());
+        if (response.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
             shared.addLostParts(part.xid(), ended.of(part.xid()).size());
             drop(part.xid());
         } else if (part.end() == BranchEnd.SUSPEND) {
             suspended.add(part.xid());
         }
-        answer.check();
+        response.check();
     }
 
     /**
@@ -295,8 +298,7 @@ public final class SessionXaBranches {
             List<SessionXaBranchPart> parts = ended.of(xid);
             if (!parts.isEmpty()) {
                 monitor.awaitUninterruptibly(
-                        () -> monitor.isLinked() && ends.haveReachedBroker(parts, requester)
-                                || monitor.hasFailed(),
+                        () -> monitor.isLinked() && ends.haveReachedBroker(parts, requester) || monitor.hasFailed(),
                         monitor.responseWait("resume branch xid=" + xid));
             }
             return monitor.hasFailed() ? 0 : parts.size();
@@ -380,7 +382,7 @@ public final class SessionXaBranches {
             if (isCommitted) {
                 consumers.fence().onCommitted(xid);
             }
-            if (isCommitted && stranded.onCommitted(xid)) {
+            if (isCommitted && endedGuard.onCommitted(xid)) {
                 owner.wakeConsumers();
             }
         } finally {
@@ -398,7 +400,7 @@ public final class SessionXaBranches {
 
     /** Lists the in-doubt and heuristically completed branches, or all branches. Blocks. */
     public List<XaBranchInfo> list(boolean isAll) throws JMSException {
-        return exchange.list(isAll);
+        return requestSender.list(isAll);
     }
 
     /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */

@@ -1,14 +1,14 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientSessionLock;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.protocol.EponaUri;
-import io.epona.jms.session.SessionPhase;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 
 /**
@@ -23,10 +23,16 @@ public final class UnpreparedXaWork {
     /** The most message bytes per part that are kept for replay. */
     private final long replayLimit;
 
-    private final ResendBufferArena chunks = new ResendBufferArena();
+    private final ResendBufferArena arena = new ResendBufferArena();
     private SessionXaBranchPart current;
 
-    UnpreparedXaWork(int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, SendFlowControlWindow sends, EndedXaBranchParts ended) {
+    UnpreparedXaWork(
+            int sessionNumber,
+            EponaUri uri,
+            ClientFrameWriter writer,
+            ClientSessionLock monitor,
+            SendFlowControlWindow sends,
+            EndedXaBranchParts ended) {
         this.monitor = monitor;
         this.sends = sends;
         this.ended = ended;
@@ -63,9 +69,9 @@ public final class UnpreparedXaWork {
         boolean isKept = current.canKeep(message.length(), replayLimit);
         current.countSend(message.length());
         if (isKept) {
-            current.sends().add(chunks.copyOf(message));
+            current.sends().add(arena.copyOf(message));
         } else {
-            current.sends().forEach(chunks::release);
+            current.sends().forEach(arena::release);
             current.sends().clear();
         }
         if (monitor.isLinked()) {
@@ -82,11 +88,11 @@ public final class UnpreparedXaWork {
 
     /** See {@link ResendBufferArena#trim}. */
     public void trimBuffers() {
-        chunks.trim();
+        arena.trim();
     }
 
     void drop(BranchXid xid) {
-        ended.drop(xid, chunks);
+        ended.drop(xid, arena);
     }
 
     // Called while the session is reopened on a new link; lock held

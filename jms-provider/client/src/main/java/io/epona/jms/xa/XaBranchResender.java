@@ -1,8 +1,8 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientFrameWriter;
 import io.epona.jms.session.OutgoingFrame;
 import java.util.ArrayDeque;
 

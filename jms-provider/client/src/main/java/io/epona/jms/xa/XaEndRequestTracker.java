@@ -1,9 +1,9 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.ClientFrameWriter;
-import io.epona.protocol.EponaUri;
+import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
 import java.util.List;
@@ -22,7 +22,8 @@ final class XaEndRequestTracker {
     /** The request numbers of unanswered early ends. */
     private final Set<Integer> open = ConcurrentHashMap.newKeySet();
 
-    XaEndRequestTracker(EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
+    XaEndRequestTracker(
+            EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
         this.writer = writer;
         this.monitor = monitor;
         this.requests = requests;
@@ -68,8 +69,6 @@ final class XaEndRequestTracker {
         boolean isAnswered = !isOpen(part.endRequest().number());
         return isAnswered
                 || requester != null
-                        && (requester == writer
-                                        && writer.isInOrder()
-                                || requester.isOrderedAfter(part.endLink()));
+                        && (requester == writer && writer.isInOrder() || requester.isOrderedAfter(part.endLink()));
     }
 }

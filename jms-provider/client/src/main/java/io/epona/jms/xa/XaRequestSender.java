@@ -17,11 +17,12 @@ public final class XaRequestSender {
     private final SessionXaBranches.Owner owner;
     private final RequestsAwaitingResponse requests;
     private final XaEndRequestTracker ends;
-    private final Map<Integer, XaResponse> answers = new HashMap<>();
+    private final Map<Integer, XaResponse> responses = new HashMap<>();
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
 
     XaRequestSender(
-            int sessionNumber, ClientSessionLock monitor,
+            int sessionNumber,
+            ClientSessionLock monitor,
             SessionXaBranches.Owner owner,
             RequestsAwaitingResponse requests,
             XaEndRequestTracker ends) {
@@ -37,8 +38,8 @@ public final class XaRequestSender {
         monitor.lock();
         try {
             owner.checkNotEnded();
-            RequestsAwaitingResponse.Request request = requests.beginAwaited(
-                    number -> XaRequestEncoder.complete(number, sessionNumber, verb, xid, parts));
+            RequestsAwaitingResponse.Request request =
+                    requests.beginAwaited(number -> XaRequestEncoder.complete(number, sessionNumber, verb, xid, parts));
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
@@ -62,8 +63,8 @@ public final class XaRequestSender {
 
     XaResponse takeResponse(RequestsAwaitingResponse.Request request) throws JMSException {
         request.throwIfRejected();
-        XaResponse answer = answers.remove(request.number());
-        return answer == null ? new XaResponse(XAException.XAER_RMERR, "response has no XA result") : answer;
+        XaResponse response = responses.remove(request.number());
+        return response == null ? new XaResponse(XAException.XAER_RMERR, "response has no XA result") : response;
     }
 
     // Called by the event loop; these methods take the lock
@@ -72,7 +73,7 @@ public final class XaRequestSender {
         monitor.lock();
         try {
             if (requests.isPending(request) && !ends.isOpen(request)) {
-                answers.put(request, new XaResponse(code, text));
+                responses.put(request, new XaResponse(code, text));
             }
             requests.complete(request, null);
         } finally {

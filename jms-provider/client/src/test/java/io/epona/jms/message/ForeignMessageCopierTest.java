@@ -94,8 +94,7 @@ class ForeignMessageCopierTest {
                 new EponaMessage())) {
             assertNull(ForeignMessageCopier.copyOf(foreign(original)).getBody(Object.class));
         }
-        EponaStreamMessage stream =
-                (EponaStreamMessage) ForeignMessageCopier.copyOf(foreign(new EponaStreamMessage()));
+        EponaStreamMessage stream = (EponaStreamMessage) ForeignMessageCopier.copyOf(foreign(new EponaStreamMessage()));
         stream.reset();
         assertThrows(MessageEOFException.class, stream::readObject);
     }
@@ -128,8 +127,7 @@ class ForeignMessageCopierTest {
                 "getObjectProperty:not an identifier",
                 1);
 
-        assertThrows(
-                JMSException.class, () -> ForeignMessageCopier.copyOf(foreign(new EponaMessage(), overridden)));
+        assertThrows(JMSException.class, () -> ForeignMessageCopier.copyOf(foreign(new EponaMessage(), overridden)));
     }
 
     @Test

@@ -79,14 +79,14 @@ final class HttpResponseWriter extends OutputStream {
      *
      * @throws CancelledException if the pool has no budget for it, or the client is gone or too slow
      */
-    void send(HttpHandlerResponse answer) throws IOException, JMSException {
-        head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+    void send(HttpHandlerResponse response) throws IOException, JMSException {
+        head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
         HEADERS.forEach(head.headers()::set);
-        head.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
-        answer.headers().forEach(head.headers()::set);
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.type());
+        response.headers().forEach(head.headers()::set);
         buffer = Unpooled.buffer();
         try {
-            answer.content().writeTo(this);
+            response.content().writeTo(this);
             if (!isCommitted) {
                 HttpUtil.setContentLength(head, buffer.readableBytes());
                 if (trySendBuffered()) {
@@ -169,7 +169,7 @@ final class HttpResponseWriter extends OutputStream {
         if (!isStreaming) {
             throw new CancelledException(
                     "too many large responses in progress, retry later or request less: maxStreams="
-                            + pool.workload().streams());
+                            + pool.category().streams());
         }
         if (supportsChunks) {
             HttpUtil.setTransferEncodingChunked(head, true);

@@ -6,7 +6,7 @@ import java.util.List;
  * Binds a handler to an HTTP method and path.
  *
  * @param method the HTTP method
- * @param workload selects the thread pool that runs the handler
+ * @param category selects the thread pool that runs the handler
  * @param parameters the accepted query parameters; not used for GET, which ignores unknown ones
  * @param repeatable further accepted parameters, which may occur several times
  * @param readsBody whether the handler reads the request's body; otherwise a change with a body is rejected
@@ -15,7 +15,7 @@ public record HttpRoute(
         String method,
         String path,
         HttpRequestHandler handler,
-        HttpRouteCategory workload,
+        HttpRouteCategory category,
         List<String> parameters,
         List<String> repeatable,
         boolean readsBody) {
@@ -23,17 +23,17 @@ public record HttpRoute(
             String method,
             String path,
             HttpRequestHandler handler,
-            HttpRouteCategory workload,
+            HttpRouteCategory category,
             List<String> parameters) {
-        this(method, path, handler, workload, parameters, List.of(), false);
+        this(method, path, handler, category, parameters, List.of(), false);
     }
 
     public HttpRoute(String method, String path, HttpRequestHandler handler) {
         this(method, path, handler, HttpRouteCategory.GENERAL);
     }
 
-    public HttpRoute(String method, String path, HttpRequestHandler handler, HttpRouteCategory workload) {
-        this(method, path, handler, workload, List.of());
+    public HttpRoute(String method, String path, HttpRequestHandler handler, HttpRouteCategory category) {
+        this(method, path, handler, category, List.of());
     }
 
     /** A route that changes something. Its handler runs only if the request has no other parameters than these. */
@@ -48,12 +48,12 @@ public record HttpRoute(
 
     /** Returns this route with parameters that may be repeated. */
     public HttpRoute withRepeatable(String... names) {
-        return new HttpRoute(method, path, handler, workload, parameters, List.of(names), readsBody);
+        return new HttpRoute(method, path, handler, category, parameters, List.of(names), readsBody);
     }
 
     /** Returns this route for a handler that reads the request's body. */
     public HttpRoute withBody() {
-        return new HttpRoute(method, path, handler, workload, parameters, repeatable, true);
+        return new HttpRoute(method, path, handler, category, parameters, repeatable, true);
     }
 
     boolean isReadOnly() {

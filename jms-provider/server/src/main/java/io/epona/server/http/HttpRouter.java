@@ -31,8 +31,8 @@ final class HttpRouter implements AutoCloseable {
         for (HttpRoute route : all) {
             routes.computeIfAbsent(route.path(), key -> new TreeMap<>()).put(route.method(), route);
         }
-        for (HttpRouteCategory workload : HttpRouteCategory.values()) {
-            pools.put(workload, HttpHandlerPool.of(workload));
+        for (HttpRouteCategory category : HttpRouteCategory.values()) {
+            pools.put(category, HttpHandlerPool.of(category));
         }
     }
 
@@ -40,7 +40,7 @@ final class HttpRouter implements AutoCloseable {
     HttpHandlerPool pool(HttpRequest request) {
         HttpRoute route = routes.getOrDefault(HttpHandlerRequest.pathOf(request.uri()), Map.of())
                 .get(method(request));
-        return pools.get(route == null ? HttpRouteCategory.GENERAL : route.workload());
+        return pools.get(route == null ? HttpRouteCategory.GENERAL : route.category());
     }
 
     private static String method(HttpRequest request) {

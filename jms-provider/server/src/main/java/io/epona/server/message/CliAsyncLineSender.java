@@ -9,13 +9,13 @@ import java.util.concurrent.Semaphore;
 /** Sends asynchronously, with a limit on the number of unconfirmed messages. */
 final class CliAsyncLineSender implements CliLineSender {
     private final MessageProducer producer;
-    private final CliSendConfirmationTracker result;
+    private final CliSendConfirmationTracker tracker;
     private final int window;
     private final Semaphore permits;
 
-    CliAsyncLineSender(MessageProducer producer, CliSendConfirmationTracker result, int window) {
+    CliAsyncLineSender(MessageProducer producer, CliSendConfirmationTracker tracker, int window) {
         this.producer = producer;
-        this.result = result;
+        this.tracker = tracker;
         this.window = window;
         permits = new Semaphore(window);
     }
@@ -26,7 +26,7 @@ final class CliAsyncLineSender implements CliLineSender {
         try {
             producer.send(message, new Confirmation(line));
         } catch (JMSException e) {
-            result.notConfirmed(line, line, e);
+            tracker.notConfirmed(line, line, e);
             permits.release();
         }
     }
@@ -46,13 +46,13 @@ final class CliAsyncLineSender implements CliLineSender {
 
         @Override
         public void onCompletion(Message message) {
-            result.confirmed(1);
+            tracker.confirmed(1);
             permits.release();
         }
 
         @Override
         public void onException(Message message, Exception e) {
-            result.notConfirmed(line, line, e);
+            tracker.notConfirmed(line, line, e);
             permits.release();
         }
     }

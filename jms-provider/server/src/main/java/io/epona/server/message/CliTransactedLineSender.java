@@ -9,15 +9,15 @@ import jakarta.jms.Session;
 final class CliTransactedLineSender implements CliLineSender {
     private final Session session;
     private final MessageProducer producer;
-    private final CliSendConfirmationTracker result;
+    private final CliSendConfirmationTracker tracker;
     private final int batch;
     private long committedLine;
     private long line;
 
-    CliTransactedLineSender(Session session, MessageProducer producer, CliSendConfirmationTracker result, int batch) {
+    CliTransactedLineSender(Session session, MessageProducer producer, CliSendConfirmationTracker tracker, int batch) {
         this.session = session;
         this.producer = producer;
-        this.result = result;
+        this.tracker = tracker;
         this.batch = batch;
     }
 
@@ -37,7 +37,7 @@ final class CliTransactedLineSender implements CliLineSender {
     @Override
     public void finish() {
         try {
-            if (line > committedLine && !result.hasFailed()) {
+            if (line > committedLine && !tracker.hasFailed()) {
                 commit();
             }
         } catch (JMSException e) {
@@ -47,11 +47,11 @@ final class CliTransactedLineSender implements CliLineSender {
 
     private void commit() throws JMSException {
         session.commit();
-        result.confirmed(line - committedLine);
+        tracker.confirmed(line - committedLine);
         committedLine = line;
     }
 
     private void fail(JMSException e) {
-        result.notConfirmed(committedLine + 1, line, e);
+        tracker.notConfirmed(committedLine + 1, line, e);
     }
 }

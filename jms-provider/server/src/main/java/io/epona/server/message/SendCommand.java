@@ -98,14 +98,14 @@ public final class SendCommand implements Callable<Integer> {
                         open.createSession(isTransacted() ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
                 MessageProducer producer = session.createProducer(DestinationUriParser.of(session, destination))) {
             messages.configure(producer);
-            CliSendConfirmationTracker result = new CliSendConfirmationTracker(progress);
+            CliSendConfirmationTracker tracker = new CliSendConfirmationTracker(progress);
             CliLineSender sender = isTransacted()
-                    ? new CliTransactedLineSender(session, producer, result, mode.batch)
-                    : new CliAsyncLineSender(producer, result, window());
+                    ? new CliTransactedLineSender(session, producer, tracker, mode.batch)
+                    : new CliAsyncLineSender(producer, tracker, window());
             progress.start();
-            sendAll(source, session, sender, result);
+            sendAll(source, session, sender, tracker);
             progress.finish();
-            result.check();
+            tracker.check();
         } finally {
             interruption.disarm();
         }
@@ -113,11 +113,11 @@ public final class SendCommand implements Callable<Integer> {
     }
 
     private void sendAll(
-            CliMessageBodySource source, Session session, CliLineSender sender, CliSendConfirmationTracker result)
+            CliMessageBodySource source, Session session, CliLineSender sender, CliSendConfirmationTracker tracker)
             throws JMSException, IOException, InterruptedException {
         try {
             String body = source.next();
-            for (long line = 1; body != null && !result.hasFailed(); line++) {
+            for (long line = 1; body != null && !tracker.hasFailed(); line++) {
                 sender.send(messages.withProperties(session.createTextMessage(body)), line);
                 body = source.next();
             }
