@@ -7,6 +7,7 @@ import io.epona.journal.codec.SegmentHeaderDecoder;
 import io.epona.journal.codec.SegmentHeaderEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -62,7 +63,7 @@ public record SegmentHeader(
     }
 
     public static String fileName(long basePosition) {
-        return String.format("%016x%s", basePosition, SUFFIX);
+        return HexFormat.of().toHexDigits(basePosition) + SUFFIX;
     }
 
     public static boolean isFileName(String name) {
