@@ -4,14 +4,28 @@ package io.epona.testing.driver;
 public record SeededTestMessageBody(int seed, int length) {
     private static final int LETTERS = 26;
     private static final int PERIOD = 61;
+    /** The letter for each value of the generator's upper half: a division per byte would be a hot spot of the simulation. */
+    private static final byte[] LETTER_TABLE = letterTable();
+
+    private static byte[] letterTable() {
+        byte[] table = new byte[1 << Short.SIZE];
+        for (int i = 0; i < table.length; i++) {
+            table[i] = (byte) ('a' + i % LETTERS);
+        }
+        return table;
+    }
 
     /** ASCII letters, so that it can be sent as text, too. With an even seed they repeat, and so compress well. */
     public byte[] bytes() {
         byte[] bytes = new byte[length];
+        int drawn = seed % 2 == 0 ? Math.min(PERIOD, length) : length;
         int state = seed;
-        for (int i = 0; i < length; i++) {
+        for (int i = 0; i < drawn; i++) {
             state = state * 1_664_525 + 1_013_904_223;
-            bytes[i] = seed % 2 == 0 && i >= PERIOD ? bytes[i - PERIOD] : (byte) ('a' + (state >>> 16) % LETTERS);
+            bytes[i] = LETTER_TABLE[state >>> Short.SIZE];
+        }
+        for (int filled = drawn; filled < length; filled *= 2) {
+            System.arraycopy(bytes, 0, bytes, filled, Math.min(filled, length - filled));
         }
         return bytes;
     }
