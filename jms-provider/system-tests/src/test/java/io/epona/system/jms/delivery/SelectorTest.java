@@ -204,6 +204,7 @@ class SelectorTest extends JmsTest {
                     if (message != null) {
                         received.get(i).add(number(message));
                         total++;
+                        deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
                     }
                 }
             }
