@@ -17,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class JmsTest {
     protected static final long TIMEOUT_MS = 10_000;
 
+    /** A new journal zero-fills two spare segments: at the default size, more disk work than most tests cause. */
+    private static final int SHORT_SEGMENT_LENGTH = 4 * 1024 * 1024;
+
     private static final AtomicInteger BROKERS = new AtomicInteger();
 
     @TempDir
@@ -46,7 +49,7 @@ public abstract class JmsTest {
 
     /** Where the broker keeps its messages. */
     protected BrokerBuilder store(BrokerBuilder builder) {
-        return builder.dataDirectory(directory);
+        return builder.dataDirectory(directory).journal(journal -> journal.segmentLength(SHORT_SEGMENT_LENGTH));
     }
 
     @AfterEach
