@@ -227,6 +227,51 @@
     </build>
 
     <profiles>
+        <!-- Tests of an embedded broker mostly wait for timers and fsyncs, so more of them run at once, but never beside those
+             that keep several cores busy with processes, browsers or clusters. -Dtest would run its classes in both groups. -->
+        <profile>
+            <id>light-and-heavy-tests</id>
+            <activation>
+                <property>
+                    <name>!test</name>
+                </property>
+            </activation>
+            <properties>
+                <lightForkCount>3</lightForkCount>
+                <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java</heavy.tests>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>default-test</id>
+                                <configuration>
+                                    <forkCount>${lightForkCount}</forkCount>
+                                    <excludes>
+                                        <exclude>${heavy.tests}</exclude>
+                                        <exclude>**/*$*</exclude>
+                                    </excludes>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>heavy-tests</id>
+                                <goals>
+                                    <goal>test</goal>
+                                </goals>
+                                <configuration>
+                                    <includes>
+                                        <include>${heavy.tests}</include>
+                                    </includes>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <id>quick</id>
             <build>
