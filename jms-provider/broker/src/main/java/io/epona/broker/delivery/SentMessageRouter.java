@@ -245,7 +245,7 @@ public final class SentMessageRouter {
     }
 
     /**
-     * Like {@link #publish}, for consecutive messages. Runs of persistent ones share a journal record.
+     * Like {@link #publish}, for the messages in {@code [from, to)}. Runs of persistent ones share a journal record.
      *
      * @param origin that of the first message, or null
      * @return whether all were journaled as persistent
@@ -253,16 +253,19 @@ public final class SentMessageRouter {
     public boolean publishAll(
             SendDestination target,
             List<StoredMessage> messages,
+            int from,
+            int to,
             SendingConnectionIdentity sender,
             ProducerSequence origin,
             boolean endsGroup) {
-        boolean isBatched = messages.size() > 1 && acceptsBatches(target);
+        boolean isBatched = to - from > 1 && acceptsBatches(target);
         boolean areStored = true;
-        int start = 0;
-        while (start < messages.size()) {
-            ProducerSequence first =
-                    origin == null ? NO_ORIGIN : new ProducerSequence(origin.producerId(), origin.sequence() + start);
-            if (isBatched && collectBatch(messages, start) > 1) {
+        int start = from;
+        while (start < to) {
+            ProducerSequence first = origin == null
+                    ? NO_ORIGIN
+                    : new ProducerSequence(origin.producerId(), origin.sequence() + (start - from));
+            if (isBatched && collectBatch(messages, start, to) > 1) {
                 storeBatch(target, messages.subList(start, start + batch.count()), first, endsGroup);
                 start += batch.count();
             } else {
@@ -281,9 +284,9 @@ public final class SentMessageRouter {
     }
 
     /** Fills the batch with the persistent messages from an index on, and returns their number. */
-    private int collectBatch(List<StoredMessage> messages, int start) {
+    private int collectBatch(List<StoredMessage> messages, int start, int end) {
         batch.clear();
-        for (int i = start; i < messages.size(); i++) {
+        for (int i = start; i < end; i++) {
             StoredMessage message = messages.get(i);
             read(message);
             if (!encoded.isPersistent() || !batch.hasRoomFor(message.length())) {

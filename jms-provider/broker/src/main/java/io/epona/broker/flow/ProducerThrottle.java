@@ -118,13 +118,21 @@ public final class ProducerThrottle {
     }
 
     /** Whether there is room for this many messages of this total size, each in this many queues. */
-    public boolean hasRoomFor(int count, int length, int queueCount) {
-        return hasRoomFor(length + count * (RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount));
+    boolean hasRoomFor(int count, int length, int queueCount) {
+        return hasRoomFor(recordLength(count, length, queueCount));
+    }
+
+    private static long recordLength(int count, int length, int queueCount) {
+        return length + count * (RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount);
     }
 
     /** Rejects a message that needs a segment of its own if the disk has no room for one. */
     public void checkRoomFor(StoredMessage message, int queueCount) throws RequestRejectedException {
-        long length = message.length() + RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount;
+        checkRoomFor(1, message.length(), queueCount);
+    }
+
+    void checkRoomFor(int count, int messagesLength, int queueCount) throws RequestRejectedException {
+        long length = recordLength(count, messagesLength, queueCount);
         if (!hasRoomFor(length)) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "no room for the message: length=" + length + " " + describeSpace());

@@ -5,7 +5,6 @@ import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.HeapBudget.Use;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import java.util.function.BooleanSupplier;
 
@@ -22,43 +21,36 @@ public final class SendCapacityCheck {
         this.heap = throttle.heap();
     }
 
-    /** Admits a message whose sender waits for the outcome. */
-    public void admitConfirmed(StoredMessage message, SendDestination target) throws RequestRejectedException {
-        throttle.checkRoomFor(message, target.queues().size());
-        charge(target.queues().size());
+    /** Whether messages of this total size fit without the heap's reserve. If so, {@link #admit} accepts them. */
+    public boolean hasRoomFor(SendMode mode, SendDestination target, int count, int length) {
+        return throttle.hasRoomFor(count, length, target.queues().size())
+                && heap.hasRoomFor(Use.STORAGE, entryBytes(mode, target, count));
     }
 
-    /** Admits all of these messages or none. It leaves the reserve, and the reason for a rejection, to single sends. */
-    public boolean tryAdmitBatch(int count, int length, SendDestination target, boolean isTransacted) {
-        int queueCount = target.queues().size();
-        long entryCount = (long) count * (isTransacted ? 1 : queueCount);
-        return throttle.hasRoomFor(count, length, queueCount)
-                && heap.tryCharge(Use.STORAGE, ObjectSizeEstimates.ENTRY * entryCount);
-    }
-
-    /** Until the commit the message is one entry, however many subscriptions it is for. */
-    public void admitTransacted(StoredMessage message, SendDestination target) throws RequestRejectedException {
-        throttle.checkRoomFor(message, target.queues().size());
-        charge(1);
-    }
-
-    /** A rejection would drop the message silently, so it may use the reserve until its sender awaits confirmations. */
-    public void admitUnconfirmed(StoredMessage message, SendDestination target) throws RequestRejectedException {
-        int entryCount = target.queues().size();
-        throttle.checkRoomFor(message, entryCount);
-        if (entryCount > 0) {
-            heap.charge(Use.DRAINING, (long) ObjectSizeEstimates.ENTRY * entryCount);
-        }
-    }
-
-    /** A consumer that replies or forwards may use the reserve: it could not drain its queue otherwise. */
-    private void charge(int entryCount) throws RequestRejectedException {
-        long bytes = (long) ObjectSizeEstimates.ENTRY * entryCount;
-        if (bytes > 0
-                && !heap.tryCharge(Use.STORAGE, bytes)
-                && !(isConsuming.getAsBoolean() && heap.tryCharge(Use.DRAINING, bytes))) {
+    /** Admits all of these messages, of this total size, or none. */
+    public void admit(SendMode mode, SendDestination target, int count, int length) throws RequestRejectedException {
+        throttle.checkRoomFor(count, length, target.queues().size());
+        long bytes = entryBytes(mode, target, count);
+        if (bytes > 0 && !tryCharge(mode, bytes)) {
             throw heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
         }
+    }
+
+    /** Until the commit a transacted message is one entry, however many subscriptions it is for. */
+    private static long entryBytes(SendMode mode, SendDestination target, int count) {
+        return (long) ObjectSizeEstimates.ENTRY
+                * count
+                * (mode == SendMode.TRANSACTED ? 1 : target.queues().size());
+    }
+
+    private boolean tryCharge(SendMode mode, long bytes) {
+        if (mode == SendMode.UNCONFIRMED) {
+            // A rejection would drop the message silently, so it may use the reserve until its sender awaits
+            // confirmations.
+            return heap.tryCharge(Use.DRAINING, bytes);
+        }
+        // A consumer that replies or forwards may use the reserve: it could not drain its queue otherwise.
+        return heap.tryCharge(Use.STORAGE, bytes) || isConsuming.getAsBoolean() && heap.tryCharge(Use.DRAINING, bytes);
     }
 
     /** Whether further messages may wait in memory behind one whose destination is full. */

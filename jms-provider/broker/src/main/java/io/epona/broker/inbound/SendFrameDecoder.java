@@ -13,10 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Decodes {@code Send} and {@code SendBatch}, which begin alike, for a session's send pipeline. Event loop only. */
+/**
+ * Decodes {@code Send} and {@code SendBatch}, which begin alike, for a session's send pipeline.
+ * A {@code Send} is a batch of one. Event loop only.
+ */
 final class SendFrameDecoder {
     private final SendDecoder send = new SendDecoder();
     private final MessageBatch batch = new MessageBatch();
+
+    /** The messages of the current frame. */
+    private final List<StoredMessage> messages = new ArrayList<>();
 
     void handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
         send.wrap(buffer, offset + Protocol.HEADER_LENGTH, header.blockLength(), header.version());
@@ -30,28 +36,29 @@ final class SendFrameDecoder {
             throw new ProtocolViolationException(ErrorCode.FRAME_TOO_LONG, "message too long: length=" + messageLength);
         }
         BrokerSendPipeline pipeline = connection.session((int) send.session()).sendPipeline();
-        StoredMessage first = new StoredMessage(buffer, start, messageLength, send.checksum());
-        if (header.templateId() == SendDecoder.TEMPLATE_ID) {
-            pipeline.send(send.sequence(), send.transacted() != 0, first);
-        } else if (length > MessageBatch.MAX_LENGTH) {
-            throw new ProtocolViolationException(
-                    ErrorCode.FRAME_TOO_LONG, "batch too long: length=" + length + " limit=" + MessageBatch.MAX_LENGTH);
-        } else {
-            pipeline.sendBatch(send.sequence(), send.transacted() != 0, messagesFrom(first, offset + length));
+        messages.clear();
+        messages.add(new StoredMessage(buffer, start, messageLength, send.checksum()));
+        if (header.templateId() != SendDecoder.TEMPLATE_ID) {
+            addRestOfBatch(buffer, start + messageLength, offset + length, length);
         }
+        pipeline.send(send.sequence(), send.transacted() != 0, messages);
+        // The messages would keep the frame's buffer from being collected.
+        messages.clear();
     }
 
-    private List<StoredMessage> messagesFrom(StoredMessage first, int end) {
-        List<StoredMessage> messages = new ArrayList<>((end - first.offset()) / first.length() + 1);
-        messages.add(first);
-        batch.wrap(first.buffer(), first.offset() + first.length(), end);
+    private void addRestOfBatch(DirectBuffer buffer, int start, int end, int frameLength) {
+        if (frameLength > MessageBatch.MAX_LENGTH) {
+            throw new ProtocolViolationException(
+                    ErrorCode.FRAME_TOO_LONG,
+                    "batch too long: length=" + frameLength + " limit=" + MessageBatch.MAX_LENGTH);
+        }
+        batch.wrap(buffer, start, end);
         while (batch.next()) {
-            messages.add(new StoredMessage(first.buffer(), batch.offset(), batch.length(), batch.checksum()));
+            messages.add(new StoredMessage(buffer, batch.offset(), batch.length(), batch.checksum()));
         }
         if (batch.hasNext()) {
             throw new ProtocolViolationException(
                     ErrorCode.MALFORMED_FRAME, "message does not fit its batch: index=" + messages.size());
         }
-        return messages;
     }
 }

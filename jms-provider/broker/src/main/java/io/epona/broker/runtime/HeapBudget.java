@@ -110,16 +110,23 @@ public final class HeapBudget {
 
     /** Charges bytes if they fit. */
     public boolean tryCharge(Use use, long bytes) {
+        boolean isFitting = hasRoomFor(use, bytes);
+        if (isFitting) {
+            charged += bytes;
+            clientBytes += use.guaranteedSixteenths == 0 ? 0 : bytes;
+        }
+        return isFitting;
+    }
+
+    /** Whether bytes fit. If so, a charge for them that follows at once succeeds. */
+    public boolean hasRoomFor(Use use, long bytes) {
         if (charged > censusThreshold) {
             recount();
         } else if (!fits(use, bytes)) {
             refresh();
         }
         boolean isFitting = fits(use, bytes);
-        if (isFitting) {
-            charged += bytes;
-            clientBytes += use.guaranteedSixteenths == 0 ? 0 : bytes;
-        } else if (!isExhausted && estimate() > reopenLevel()) {
+        if (!isFitting && !isExhausted && estimate() > reopenLevel()) {
             isExhausted = true;
             LOGGER.warn("heap budget is exhausted, producers are rejected: usedBytes={} budget={}", estimate(), limit);
         }

@@ -11,6 +11,7 @@ import io.epona.broker.flow.FlowControl;
 import io.epona.broker.flow.ProducerCredit;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.flow.SendCapacityCheck;
+import io.epona.broker.flow.SendMode;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.EffectsSchemaVersions;
@@ -18,8 +19,10 @@ import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.ReferenceCountCheck;
 import io.epona.broker.store.WriteDurabilityScope;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.buffer.NioBuffer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
@@ -29,6 +32,9 @@ import java.util.List;
 
 /**
  * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
+ *
+ * <p>The unit of that path is a <em>run</em>: consecutive messages of a batch that have the same outcome. A message that
+ * may have an outcome of its own is a run of one.
  *
  * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
  * commits of the session wait in {@link BlockedSendQueue}.
@@ -82,14 +88,66 @@ public final class BrokerSendPipeline {
     }
 
     /**
-     * Processes a message now, or queues it behind a blocked one.
+     * Processes messages with consecutive sequences. The outcome is that of sending them one by one.
      *
-     * @param sequence the producer's sequence; 0 if the client expects no confirmation
+     * @param sequence that of the first message; 0 if the client expects no confirmations
+     * @param messages not retained
      */
-    public void send(long sequence, boolean isTransacted, StoredMessage message) {
+    public void send(long sequence, boolean isTransacted, List<StoredMessage> messages) {
+        SendMode mode = SendMode.of(sequence, isTransacted);
+        int count = messages.size();
+        // A message for another destination than the last one goes alone, which authorizes the destination.
+        int runStart = count > 1 && isForLastTarget(messages.get(0)) ? 0 : 1;
+        for (int i = 0; i < count; i++) {
+            long next = sequence == 0 ? 0 : sequence + i;
+            if (i == runStart && isRun(next, mode, messages, i)) {
+                sendOrBlock(next, mode, messages, i, count);
+                return;
+            } else if (validate(next, mode, messages.get(i))) {
+                sendOrBlock(next, mode, messages, i, i + 1);
+            }
+        }
+    }
+
+    private boolean isForLastTarget(StoredMessage message) {
+        return lastTarget != null && message.isIntact() && publisher.isFor(lastTarget, message);
+    }
+
+    /**
+     * Whether the messages from an index on are certain to be accepted: they are valid, within the credit, alike in
+     * destination and durability, and nothing can block or reject them.
+     */
+    private boolean isRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
+        if (mode == SendMode.UNCONFIRMED
+                || lastTarget == null
+                || lastTarget.sendGate() != null
+                || !blocked.isEmpty()
+                || mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)
+                || throttle.isDiskFull()) {
+            return false;
+        }
+        Durability level = null;
+        int length = 0;
+        for (int i = from; i < messages.size(); i++) {
+            StoredMessage message = messages.get(i);
+            if (!credit.covers(length)
+                    || !message.isIntact()
+                    || !hasValidCompression(message)
+                    || !publisher.isFor(lastTarget, message)
+                    || level != null && publisher.levelOf(message) != level) {
+                return false;
+            }
+            level = publisher.levelOf(message);
+            length += message.length();
+        }
+        return admission.hasRoomFor(mode, lastTarget, messages.size() - from, length);
+    }
+
+    /** @return false if the message was dropped */
+    private boolean validate(long sequence, SendMode mode, StoredMessage message) {
         if (!message.isIntact()) {
-            rejectCorrupt(sequence, isTransacted, message);
-            return;
+            rejectCorrupt(sequence, mode, message);
+            return false;
         }
         if (!hasValidCompression(message)) {
             throw new ProtocolViolationException(
@@ -98,164 +156,106 @@ public final class BrokerSendPipeline {
                             + message.length() + " limit=" + Protocol.MAX_MESSAGE_LENGTH + " effectsVersion="
                             + effects.format().active());
         }
-        credit.use(message.length());
-        if (!blocked.isEmpty() && !admission.tryChargeBlockedSend()) {
-            blocked.rejectAllBlocked();
-        }
-        DestinationSendGate obstacle = blocked.isEmpty() ? trySend(sequence, isTransacted, message) : null;
-        if (obstacle != null || !blocked.isEmpty()) {
-            publisher.requireWellFormed(message);
-            blocked.add(BlockedSend.of(this, memory, sequence, isTransacted, message), obstacle);
-        }
-    }
-
-    /**
-     * Processes messages with consecutive sequences. The outcome is that of sending them one by one.
-     *
-     * @param sequence that of the first message; 0 if the client expects no confirmations
-     */
-    public void sendBatch(long sequence, boolean isTransacted, List<StoredMessage> messages) {
-        // A message for another destination than the last one is sent singly, which authorizes the destination.
-        StoredMessage first = messages.get(0);
-        int start = lastTarget != null && first.isIntact() && publisher.isFor(lastTarget, first) ? 0 : 1;
-        if (start == 1) {
-            send(sequence, isTransacted, first);
-        }
-        List<StoredMessage> rest = start == 0 ? messages : messages.subList(1, messages.size());
-        if (!trySendTogether(sequence == 0 ? 0 : sequence + start, isTransacted, rest)) {
-            for (int i = start; i < messages.size(); i++) {
-                send(sequence == 0 ? 0 : sequence + i, isTransacted, messages.get(i));
-            }
-        }
-    }
-
-    /**
-     * Admits, appends and confirms messages as a unit, if none of them needs an outcome of its own.
-     *
-     * @return false if nothing was done
-     */
-    private boolean trySendTogether(long sequence, boolean isTransacted, List<StoredMessage> messages) {
-        SendDestination target = lastTarget;
-        if (messages.isEmpty()
-                || target == null
-                || target.sendGate() != null
-                || !blocked.isEmpty()
-                || !isTransacted && (sequence == 0 || confirmer.isDuplicate(sequence))
-                || throttle.isDiskFull()) {
-            return false;
-        }
-        int length = uniformLength(target, messages);
-        if (length < 0 || !admission.tryAdmitBatch(messages.size(), length, target, isTransacted)) {
-            return false;
-        }
-        messages.forEach(message -> credit.use(message.length()));
-        if (isTransacted) {
-            messages.forEach(message -> transaction.add(target, message));
-            backpressure.onAccepted(credit, target.queues(), length);
-            credit.replenish(length);
-        } else {
-            appendAndConfirm(target, sequence, messages, length);
-        }
         return true;
     }
 
-    /** The total size of messages that are valid, within the credit, and alike in destination and durability; else -1. */
-    private int uniformLength(SendDestination target, List<StoredMessage> messages) {
-        Durability level = null;
+    /** Processes the run {@code [from, to)} now, or queues it until its destination accepts messages. */
+    private void sendOrBlock(long sequence, SendMode mode, List<StoredMessage> messages, int from, int to) {
         int length = 0;
-        for (int i = 0; i < messages.size(); i++) {
-            StoredMessage message = messages.get(i);
-            if (!credit.covers(length)
-                    || !message.isIntact()
-                    || !hasValidCompression(message)
-                    || !publisher.isFor(target, message)
-                    || level != null && publisher.levelOf(message) != level) {
-                return -1;
-            }
-            level = publisher.levelOf(message);
-            length += message.length();
+        for (int i = from; i < to; i++) {
+            credit.use(messages.get(i).length());
+            length += messages.get(i).length();
         }
-        return length;
+        if (!blocked.isEmpty() && !admission.tryChargeBlockedSend()) {
+            blocked.rejectAllBlocked();
+        }
+        DestinationSendGate gate = blocked.isEmpty() ? trySend(sequence, mode, messages, from, to, length) : null;
+        if (gate != null || !blocked.isEmpty()) {
+            assert to == from + 1 : "a run of several messages is blocked";
+            publisher.requireWellFormed(messages.get(from));
+            blocked.add(new BlockedSend(sequence, mode, memory.store(messages.get(from))), gate);
+        }
     }
 
-    /** Appends admitted messages of one durability level, and confirms them once the append has reached that level. */
-    private void appendAndConfirm(SendDestination target, long sequence, List<StoredMessage> messages, int length) {
+    /**
+     * @param length the total size of the run's messages
+     * @return the gate that the run must wait for, or null if it was accepted or rejected
+     */
+    private DestinationSendGate trySend(
+            long sequence, SendMode mode, List<StoredMessage> messages, int from, int to, int length) {
+        // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
+        if (mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)) {
+            confirmer.repeatOutcome(sequence, length);
+            return null;
+        }
+        StoredMessage first = messages.get(from);
+        boolean isDiskFull = throttle.isDiskFull();
+        try {
+            if (isDiskFull && (mode != SendMode.UNCONFIRMED || memory.isFull())) {
+                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            // 1. Authorize.
+            SendDestination target = publisher.route(first, lastTarget, permissions);
+            lastTarget = target;
+            // 2. Admit: check the disk and the heap, then the destination's own limits.
+            admission.admit(mode, target, to - from, length);
+            if (mode == SendMode.CONFIRMED && mustWait(target.sendGate())) {
+                return target.sendGate();
+            }
+            // 3. Append. The credit of a confirmed send returns with its confirmation.
+            if (mode == SendMode.CONFIRMED) {
+                appendAndConfirm(target, sequence, messages, from, to, length);
+                return null;
+            } else if (mode == SendMode.TRANSACTED) {
+                addToTransaction(target, messages, from, to, length);
+            } else {
+                publishUnconfirmed(target, first);
+            }
+        } catch (RequestRejectedException e) {
+            assert to == from + 1 : "a run of several messages is rejected";
+            reject(sequence, mode, first, e, isDiskFull);
+        }
+        if (mode == SendMode.UNCONFIRMED) {
+            // The warning precedes the credit, so that the client sends no more than a window without heeding it.
+            requireConfirmationsNearLimit();
+        }
+        credit.replenish(length);
+        return null;
+    }
+
+    /** Whether a confirmed send must wait for its destination. Rejects it if it cannot. */
+    private boolean mustWait(DestinationSendGate gate) throws RequestRejectedException {
+        boolean isClosed = gate != null && !gate.isOpen();
+        if (isClosed && (gate.isRejecting() || memory.isExhausted())) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
+        }
+        return isClosed;
+    }
+
+    /** Appends a run, and confirms it once the append has reached the run's durability level. */
+    private void appendAndConfirm(
+            SendDestination target, long sequence, List<StoredMessage> messages, int from, int to, int length) {
         confirmer.recordDeferredRejections();
-        try (WriteDurabilityScope scope = effects.require(publisher.levelOf(messages.get(0)))) {
+        try (WriteDurabilityScope scope = effects.require(publisher.levelOf(messages.get(from)))) {
             long before = effects.lastPosition();
-            long last = sequence + messages.size() - 1;
-            boolean areStored = publisher.publishAll(
-                    target, messages, sender, new ProducerSequence(confirmer.producerId(), sequence), true);
+            long last = sequence + (to - from) - 1;
+            ProducerSequence origin = new ProducerSequence(confirmer.producerId(), sequence);
+            boolean areStored = publisher.publishAll(target, messages, from, to, sender, origin, true);
             backpressure.onAccepted(credit, publisher.lastQueues(target), length);
             confirmer.advance(last, before);
-            confirmer.confirm(scope.confirmablePosition(), last, length, messages.size());
+            confirmer.confirm(scope.confirmablePosition(), last, length, to - from);
             if (!areStored) {
                 requireConfirmationsNearLimit();
             }
         }
     }
 
-    /** @return the gate that the send must wait for, or null if the send was accepted or rejected */
-    DestinationSendGate trySend(long sequence, boolean isTransacted, StoredMessage message) {
-        if (isTransacted) {
-            sendTransacted(message);
-        } else if (sequence == 0) {
-            sendUnconfirmed(message);
-        } else {
-            return sendConfirmed(sequence, message);
+    /** The commit publishes and confirms the messages. */
+    private void addToTransaction(SendDestination target, List<StoredMessage> messages, int from, int to, int length) {
+        for (int i = from; i < to; i++) {
+            transaction.add(target, messages.get(i));
         }
-        return null;
-    }
-
-    private DestinationSendGate sendConfirmed(long sequence, StoredMessage message) {
-        // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
-        if (confirmer.isDuplicate(sequence)) {
-            confirmer.repeatOutcome(sequence, message.length());
-            return null;
-        }
-        if (throttle.isDiskFull()) {
-            confirmer.rejectUnjournaled(sequence, ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-            credit.replenish(message.length());
-            return null;
-        }
-        try {
-            // 1. Authorize.
-            SendDestination target = authorize(message);
-
-            // 2. Admit: check the disk and the heap, then the destination's own limits.
-            admission.admitConfirmed(message, target);
-            DestinationSendGate gate = target.sendGate();
-            if (gate != null && !gate.isOpen()) {
-                if (gate.isRejecting() || memory.isExhausted()) {
-                    throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
-                }
-                return gate;
-            }
-
-            // 3. Append and confirm.
-            appendAndConfirm(target, sequence, List.of(message), message.length());
-        } catch (RequestRejectedException e) {
-            confirmer.reject(sequence, e.code(), e.getMessage());
-            credit.replenish(message.length());
-        }
-        return null;
-    }
-
-    /** The client does not wait for this send, so a rejection can only be logged. */
-    private void sendUnconfirmed(StoredMessage message) {
-        try {
-            if (throttle.isDiskFull() && memory.isFull()) {
-                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-            }
-            SendDestination target = authorize(message);
-            admission.admitUnconfirmed(message, target);
-            publishUnconfirmed(target, message);
-        } catch (RequestRejectedException e) {
-            publisher.logRejection(sender.name(), e);
-        }
-        // The warning precedes the credit, so that the client sends no more than a window without heeding it.
-        requireConfirmationsNearLimit();
-        credit.replenish(message.length());
+        backpressure.onAccepted(credit, target.queues(), length);
     }
 
     private void publishUnconfirmed(SendDestination target, StoredMessage message) {
@@ -271,27 +271,23 @@ public final class BrokerSendPipeline {
     }
 
     /**
-     * The commit publishes and confirms the message. A rejection marks the transaction rollback-only, except that of a
-     * reply to a requester that has gone: see {@link SendDestination#failsTransactions}.
+     * A rejected transacted send marks its transaction rollback-only, unless it is a reply to a requester that has gone: see
+     * {@link SendDestination#failsTransactions}.
      */
-    private void sendTransacted(StoredMessage message) {
-        try {
-            if (throttle.isDiskFull()) {
-                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-            }
-            SendDestination target = authorize(message);
-            admission.admitTransacted(message, target);
-            transaction.add(target, message);
-            backpressure.onAccepted(credit, target.queues(), message.length());
-        } catch (RequestRejectedException e) {
-            if (e.code() == ErrorCode.INVALID_DESTINATION && publisher.isForTemporary(message)) {
-                publisher.logRejection(sender.name(), e);
-                transaction.addDropped();
-            } else {
-                transaction.addRejected(e.code(), e.getMessage());
-            }
+    private void reject(
+            long sequence, SendMode mode, StoredMessage message, RequestRejectedException reason, boolean isDiskFull) {
+        if (mode == SendMode.CONFIRMED && isDiskFull) {
+            confirmer.rejectUnjournaled(sequence, reason.code(), reason.getMessage());
+        } else if (mode == SendMode.CONFIRMED) {
+            confirmer.reject(sequence, reason.code(), reason.getMessage());
+        } else if (mode == SendMode.UNCONFIRMED) {
+            publisher.logRejection(sender.name(), reason);
+        } else if (reason.code() == ErrorCode.INVALID_DESTINATION && publisher.isForTemporary(message)) {
+            publisher.logRejection(sender.name(), reason);
+            transaction.addDropped();
+        } else {
+            transaction.addRejected(reason.code(), reason.getMessage());
         }
-        credit.replenish(message.length());
     }
 
     /** Checks the declared length only: decompressing every message would cost the event loop too much. */
@@ -299,12 +295,6 @@ public final class BrokerSendPipeline {
         return !MessageCompression.isCompressed(message.buffer(), message.offset(), message.length())
                 || effects.format().allows(EffectsSchemaVersions.COMPRESSION)
                         && MessageCompression.hasValidLength(message.buffer(), message.offset(), message.length());
-    }
-
-    /** Resolves the message's destination and checks that the client has permission to send to it. */
-    private SendDestination authorize(StoredMessage message) throws RequestRejectedException {
-        lastTarget = publisher.route(message, lastTarget, permissions);
-        return lastTarget;
     }
 
     /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */
@@ -326,19 +316,14 @@ public final class BrokerSendPipeline {
         }
     }
 
-    /** Rejects a send that has waited too long for a full or paused destination. */
-    void onTimeout(long sequence, int length, DestinationSendGate obstacle, long waitedMs) {
-        confirmer.rejectTimedOut(sequence, length, obstacle, waitedMs);
-    }
-
     /**
      * Handles a checksum failure by closing the socket, so that the client resumes and resends in order from this
      * message. The client keeps no copy of an unconfirmed send: such a message is dropped and the socket stays open, so
      * that the following ones are not lost with it.
      */
-    private void rejectCorrupt(long sequence, boolean isTransacted, StoredMessage message) {
+    private void rejectCorrupt(long sequence, SendMode mode, StoredMessage message) {
         traffic.onDamagedInTransit();
-        if (sequence != 0 || isTransacted) {
+        if (mode != SendMode.UNCONFIRMED) {
             // The client counts attempts by this text, so it must not vary with the damage.
             throw new ProtocolViolationException(
                     ErrorCode.DAMAGED_IN_TRANSIT,
@@ -351,5 +336,44 @@ public final class BrokerSendPipeline {
                 "non-persistent message failed its checksum and was dropped: client={} length={}",
                 sender.name(),
                 message.length());
+    }
+
+    /** A send that waits until its destination accepts messages. The message is kept in a memory slot meanwhile. */
+    private final class BlockedSend implements BlockedSendQueue.BlockedOperation {
+        private final long sequence;
+        private final SendMode mode;
+        private final long slot;
+
+        BlockedSend(long sequence, SendMode mode, long slot) {
+            this.sequence = sequence;
+            this.mode = mode;
+            this.slot = slot;
+        }
+
+        @Override
+        public DestinationSendGate attempt() {
+            StoredMessage message = memory.message(slot, new NioBuffer());
+            DestinationSendGate gate = trySend(sequence, mode, List.of(message), 0, 1, message.length());
+            if (gate == null) {
+                drop();
+            }
+            return gate;
+        }
+
+        @Override
+        public void reject(DestinationSendGate gate, long waitedMs) {
+            confirmer.rejectTimedOut(sequence, memory.length(slot), gate, waitedMs);
+            drop();
+        }
+
+        @Override
+        public void drop() {
+            memory.release(slot);
+        }
+
+        @Override
+        public void audit(ReferenceCountCheck audit) {
+            audit.addSlot(slot);
+        }
     }
 }

@@ -218,7 +218,7 @@ public final class TransactionSendBuffer {
         int start = 0;
         for (int end = 1; end <= slots.size(); end++) {
             if (end == slots.size() || targets.get(end) != targets.get(start)) {
-                router.publishAll(targets.get(start), messages.subList(start, end), sender, null, false);
+                router.publishAll(targets.get(start), messages, start, end, sender, null, false);
                 start = end;
             }
         }
