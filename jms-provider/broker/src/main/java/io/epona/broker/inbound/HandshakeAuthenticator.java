@@ -1,9 +1,9 @@
 package io.epona.broker.inbound;
 
 import io.epona.broker.access.AccessControl;
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ProtocolViolationException;
-import io.epona.broker.session.BrokerFrameEncoder;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;

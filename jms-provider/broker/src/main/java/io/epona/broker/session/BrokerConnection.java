@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.BrokerCoreSettings;
@@ -262,12 +262,12 @@ public final class BrokerConnection {
 
     public void closeSession(long request, int number) {
         BrokerSession session = session(number);
-        releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
+        releaseSession(session, RequeueReason.UNSEEN);
         session.forgetProducer();
         session.confirmClose(request);
     }
 
-    private void releaseSession(BrokerSession session, RedeliveryHandler.RequeueReason reason) {
+    private void releaseSession(BrokerSession session, RequeueReason reason) {
         for (BrokerConsumer consumer : session.consumers().values().toArray(new BrokerConsumer[0])) {
             consumers.closeAndRequeue(consumer, reason);
         }
@@ -286,7 +286,7 @@ public final class BrokerConnection {
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             if (session.generation() != generation()) {
-                releaseSession(session, RedeliveryHandler.RequeueReason.UNSEEN);
+                releaseSession(session, RequeueReason.UNSEEN);
             }
         }
         attachments.releaseReservations();
@@ -302,8 +302,7 @@ public final class BrokerConnection {
         socket.detach();
         attachments.onConnectionClosing(isOrderly);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            releaseSession(
-                    session, isOrderly ? RedeliveryHandler.RequeueReason.UNSEEN : RedeliveryHandler.RequeueReason.LOST);
+            releaseSession(session, isOrderly ? RequeueReason.UNSEEN : RequeueReason.LOST);
             if (isOrderly) {
                 session.forgetProducer();
             }

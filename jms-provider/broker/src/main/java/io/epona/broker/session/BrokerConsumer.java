@@ -3,10 +3,11 @@ package io.epona.broker.session;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.DeliveryTrace;
 import io.epona.broker.delivery.QueuedMessageReader;
-import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.flow.ConsumerBackpressure;
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.queue.ConsumerDeliverySender;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.MessageReclaimResult;
@@ -225,19 +226,14 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         batchKey = null;
     }
 
-    /** See {@link QueueConsumer#setPriority}. */
-    void setPriority(int priority) {
+    /**
+     * Called whenever the consumer is opened on a socket. See {@link QueueConsumer#setPriority} and
+     * {@link QueueConsumer#configureGroups}.
+     */
+    void configure(int priority, boolean loads, boolean reportsStarvation, boolean acceptsBatches) {
         consumer.setPriority(priority);
-    }
-
-    /** See {@link QueueConsumer#configureGroups}. */
-    void configureGroups(boolean singly, boolean canSayWhenStarved) {
-        consumer.configureGroups(singly, canSayWhenStarved);
-    }
-
-    /** Called whenever the consumer is opened on a socket. */
-    void setAcceptsBatches(boolean isAccepting) {
-        batchKey = isAccepting ? new Object() : null;
+        consumer.configureGroups(loads, reportsStarvation);
+        batchKey = acceptsBatches ? new Object() : null;
     }
 
     /** Notes that the application waits for more messages before it settles those that it has. */
@@ -302,7 +298,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** Requeues any in-flight deliveries in the inclusive range, as not yet delivered to the application. */
     public void requeueUndelivered(long from, long to) {
         if (consumer.hasAnyInFlight(from, to)) {
-            requeue(from, to, RedeliveryHandler.RequeueReason.UNSEEN);
+            requeue(from, to, RequeueReason.UNSEEN);
         }
     }
 
@@ -331,8 +327,12 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.takeInFlight(from, to, visitor);
     }
 
-    void requeue(long from, long to, RedeliveryHandler.RequeueReason reason) {
+    void requeue(long from, long to, RequeueReason reason) {
         deliveries.redelivery().requeue(consumer, from, to, reason);
+    }
+
+    void requeueAll(RequeueReason reason) {
+        requeue(Long.MIN_VALUE, Long.MAX_VALUE, reason);
     }
 
     /** Handles the client's report that a message expired before it reached the application. */
@@ -375,7 +375,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         isClosed = true;
         consumer.queue().detach(consumer);
         if (deliveredTo != Long.MAX_VALUE) {
-            requeue(deliveredTo + 1, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+            requeue(deliveredTo + 1, Long.MAX_VALUE, RequeueReason.UNSEEN);
         }
         if (subscription != null) {
             subscription.onClosed();
@@ -433,14 +433,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         if (!connection.supportsCompression()) {
             consumer.chargeBytes(message.decompress());
         }
-        DeliveryFrameEncoder.DeliveryFields fields = new DeliveryFrameEncoder.DeliveryFields(
-                number,
-                deliveryId,
-                chunk.number(index),
-                chunk.deliveryCount(index) + 1,
-                message.isPersistent(),
-                chunk.group(index));
-        frames.deliveries().write(connection.peer(), fields, message, batchKey);
+        frames.delivery(connection.peer(), number, deliveryId, chunk, index, message, batchKey);
     }
 
     /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -111,14 +111,13 @@ public final class BrokerConsumerRegistry {
      * @param reason why the messages are requeued. A client that closes gracefully has already reported which of them
      *     reached the application
      */
-    void closeAndRequeue(BrokerConsumer consumer, RedeliveryHandler.RequeueReason reason) {
+    void closeAndRequeue(BrokerConsumer consumer, RequeueReason reason) {
         // A closed consumer holds only messages that reached the application, unless they were loaded: 1. The client
         // requests a load. 2. Its socket is lost before the response arrives. 3. The client does not know that the
         // loaded consumer exists, so it does not reopen it, and has delivered none of its messages.
-        boolean isSeen =
-                consumer.isClosed() && !consumer.isLoaded() && reason == RedeliveryHandler.RequeueReason.UNSEEN;
+        boolean isSeen = consumer.isClosed() && !consumer.isLoaded() && reason == RequeueReason.UNSEEN;
         close(consumer, Long.MAX_VALUE);
-        consumer.requeue(Long.MIN_VALUE, Long.MAX_VALUE, isSeen ? RedeliveryHandler.RequeueReason.DELIVERED : reason);
+        consumer.requeueAll(isSeen ? RequeueReason.DELIVERED : reason);
         removeIfSettled(consumer);
         attachments.recordDetachments();
     }
@@ -135,7 +134,7 @@ public final class BrokerConsumerRegistry {
             if (matches.test(consumer.queue())) {
                 wasOpen |= !consumer.isClosed();
                 close(consumer, Long.MAX_VALUE);
-                consumer.requeue(Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+                consumer.requeueAll(RequeueReason.UNSEEN);
                 removeIfSettled(consumer);
             }
         }
@@ -164,7 +163,7 @@ public final class BrokerConsumerRegistry {
     void requeueAllOf(MessageQueue queue) {
         for (BrokerConsumer consumer : consumers.values()) {
             if (consumer.queue() == queue) {
-                consumer.requeue(Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+                consumer.requeueAll(RequeueReason.UNSEEN);
             }
         }
     }
@@ -180,7 +179,7 @@ public final class BrokerConsumerRegistry {
     void finishResume() {
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             if (consumer.generation() != connection.generation()) {
-                closeAndRequeue(consumer, RedeliveryHandler.RequeueReason.UNSEEN);
+                closeAndRequeue(consumer, RequeueReason.UNSEEN);
             } else {
                 consumer.claims().onResumeComplete();
                 attachments.attachAfterResume(consumer.queue());

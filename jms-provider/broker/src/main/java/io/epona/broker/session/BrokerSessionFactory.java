@@ -5,6 +5,7 @@ import io.epona.broker.flow.BlockedSendQueue;
 import io.epona.broker.flow.FlowControl;
 import io.epona.broker.flow.ProducerCredit;
 import io.epona.broker.flow.SendCapacityCheck;
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.store.JournalEffectWriter;

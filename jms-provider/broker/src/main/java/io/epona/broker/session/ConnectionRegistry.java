@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.access.AccessControl;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -184,11 +185,15 @@ public final class ConnectionRegistry implements JournaledState {
         if (timer != null) {
             timer.cancel();
         }
-        ClientSocket former = connection.peer();
-        if (former != null) {
-            frames.disconnect(former, ErrorCode.TAKEN_OVER, "the same client has connected again");
-            former.close();
-        }
+        disconnect(connection, ErrorCode.TAKEN_OVER, "the same client has connected again");
+    }
+
+    /** Reports the reason to the client and closes its socket; does nothing while the connection is detached. */
+    private void disconnect(BrokerConnection connection, ErrorCode code, String reason) {
+        connection.write(peer -> {
+            frames.disconnect(peer, code, reason);
+            peer.close();
+        });
     }
 
     /** Closes a connection whose socket has ended or, if the client may resume, detaches it for the grace period. */
@@ -248,12 +253,8 @@ public final class ConnectionRegistry implements JournaledState {
         BrokerConnection connection = find(id).orElseThrow(
                         () -> new RequestRejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
         LOGGER.warn("connection closed by an administrator: client={}", connection.name());
-        ClientSocket peer = connection.peer();
-        if (peer != null) {
-            frames.disconnect(peer, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
-            peer.close();
-            connection.detach();
-        }
+        disconnect(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
+        connection.detach();
         closeAndRemove(connection, false);
     }
 
@@ -313,10 +314,7 @@ public final class ConnectionRegistry implements JournaledState {
     public void dropConsumers(MessageQueue queue) {
         for (BrokerConnection connection : List.copyOf(byId.values())) {
             if (connection.consumers().dropAll(each -> each == queue)) {
-                connection.write(peer -> {
-                    frames.disconnect(peer, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
-                    peer.close();
-                });
+                disconnect(connection, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
             }
         }
     }
@@ -330,10 +328,7 @@ public final class ConnectionRegistry implements JournaledState {
         for (BrokerConnection connection : List.copyOf(byId.values())) {
             String reason = connection.onUsersChanged(access.users());
             if (reason != null) {
-                connection.write(peer -> {
-                    frames.disconnect(peer, ErrorCode.NOT_AUTHORIZED, reason);
-                    peer.close();
-                });
+                disconnect(connection, ErrorCode.NOT_AUTHORIZED, reason);
             }
         }
     }
@@ -360,10 +355,7 @@ public final class ConnectionRegistry implements JournaledState {
     /** Disconnects all clients at broker shutdown. */
     public void closeAll(ErrorCode code, String reason) {
         for (BrokerConnection connection : byId.values()) {
-            connection.write(peer -> {
-                frames.disconnect(peer, code, reason);
-                peer.close();
-            });
+            disconnect(connection, code, reason);
         }
     }
 

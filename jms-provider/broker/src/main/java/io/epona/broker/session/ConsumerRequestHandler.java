@@ -118,9 +118,8 @@ public final class ConsumerRequestHandler {
                             + nextDeliveryId);
         }
         consumer.reopen(nextDeliveryId);
-        consumer.setPriority(request.options().priority());
-        consumer.configureGroups(request.options().loads(), request.options().reportsStarvation());
-        consumer.setAcceptsBatches(request.options().acceptsBatches());
+        DispatchOptions options = request.options();
+        consumer.configure(options.priority(), options.loads(), options.reportsStarvation(), options.acceptsBatches());
         // The reservation has ended if the broker abandoned the connection, or if it resumed too late after a restart.
         boolean hasReservationEnded = known == null
                 && request.isResumed()

@@ -5,6 +5,7 @@ import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.flow.BlockedSendQueue;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
@@ -69,34 +70,36 @@ public final class LocalTransactionCommitter {
         transaction.chargeFanOut(!ranges.isEmpty());
         if (confirmer.isDuplicate(sequence)) {
             confirmer.repeatOutcome(sequence, 0);
-        } else if (transaction.failure() != null) {
-            confirmer.reject(sequence, transaction.failure(), transaction.failureText());
-        } else if (transaction.sendCount() != sendCount) {
-            String counts = "expected=" + sendCount + " received=" + transaction.sendCount();
-            confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "sends are missing: " + counts);
-        } else if (transaction.deletedTarget() != null) {
-            String gone = transaction.deletedTarget().describe();
-            confirmer.reject(sequence, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
-        } else if (!throttle.hasRoomFor(transaction.memoryLength())) {
-            confirmer.reject(
-                    sequence,
-                    ErrorCode.RESOURCES_EXHAUSTED,
-                    "no room for the transaction: " + throttle.describeSpace());
         } else {
-            DestinationSendGate obstacle = transaction.isRestricted()
-                    ? DestinationSendGate.firstClosed(
-                            transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
-                    : null;
-            if (obstacle != null && !obstacle.isRejecting()) {
-                return obstacle;
-            } else if (obstacle != null) {
-                confirmer.reject(sequence, ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(obstacle));
-            } else {
+            try {
+                DestinationSendGate gate = admit(sendCount, ranges);
+                if (gate != null) {
+                    return gate;
+                }
                 apply(sequence, ranges);
+            } catch (RequestRejectedException e) {
+                confirmer.reject(sequence, e.code(), e.getMessage());
             }
         }
         transaction.clear();
         return null;
+    }
+
+    /** @return the gate that the commit must wait for, or null if it may proceed */
+    private DestinationSendGate admit(long sendCount, Collection<DeliveryIdRange> ranges)
+            throws RequestRejectedException {
+        transaction.checkCommittable(sendCount);
+        if (!throttle.hasRoomFor(transaction.memoryLength())) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
+        }
+        DestinationSendGate gate = transaction.isRestricted()
+                ? DestinationSendGate.firstClosed(transaction.targets(), queue -> deliveries.isConsuming(queue, ranges))
+                : null;
+        if (gate != null && gate.isRejecting()) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
+        }
+        return gate;
     }
 
     private void apply(long sequence, Iterable<DeliveryIdRange> ranges) {

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueConsumer;
@@ -73,9 +73,7 @@ final class NonDurableSubscription {
         if (queue.consumerCount() == 0) {
             terms.topic().remove(queue);
             for (QueueConsumer member : members) {
-                deliveries
-                        .redelivery()
-                        .requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryHandler.RequeueReason.UNSEEN);
+                deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RequeueReason.UNSEEN);
             }
             members.clear();
             isEnded = true;

@@ -168,11 +168,11 @@ public final class QueueBrowseHandler {
                 if (!connection.supportsCompression()) {
                     message.decompress();
                 }
-                responses.frames().browsed(peer, request, walk, message);
+                responses.frames().browsed(peer, request.request(), request.session(), walk, message);
                 count++;
                 bytes += message.length();
             }
         }
-        responses.frames().browseAnswered(peer, request, walk, last);
+        responses.frames().browseAnswered(peer, request.request(), request.session(), walk, last);
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.delivery.MessageRemover;
-import io.epona.broker.delivery.RedeliveryHandler;
+import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.WriteDurabilityScope;
@@ -100,7 +100,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     void giveBack(DeliveryIdRange range) {
         BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
-            consumer.requeue(range.from(), range.to(), RedeliveryHandler.RequeueReason.DELIVERED);
+            consumer.requeue(range.from(), range.to(), RequeueReason.DELIVERED);
             connectionConsumers.removeIfSettled(consumer);
         }
     }
@@ -114,16 +114,13 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         for (DeliveryIdRange range : delivered) {
             BrokerConsumer consumer = consumers.get(range.consumer());
             if (consumer != null) {
-                consumer.requeue(Long.MIN_VALUE, range.to(), RedeliveryHandler.RequeueReason.DELIVERED);
+                consumer.requeue(Long.MIN_VALUE, range.to(), RequeueReason.DELIVERED);
             }
         }
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
-            consumer.requeue(
-                    Long.MIN_VALUE,
-                    Long.MAX_VALUE,
-                    isSeen ? RedeliveryHandler.RequeueReason.DELIVERED : RedeliveryHandler.RequeueReason.UNSEEN);
+            consumer.requeueAll(isSeen ? RequeueReason.DELIVERED : RequeueReason.UNSEEN);
             consumer.clearCredit();
             connectionConsumers.removeIfSettled(consumer);
         }

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.flow.ProducerCredit;
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.store.DuplicateSendDetector;

@@ -1,6 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.outbound.BranchListingRow;
+import io.epona.broker.outbound.BrokerFrameEncoder;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.transaction.XaBranch;
@@ -37,7 +39,7 @@ public final class XaRequestExecutor {
     private final XaBranchCompleter completion;
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
-    private final XaResponseEncoder frames = new XaResponseEncoder();
+    private final BrokerFrameEncoder frames;
 
     public XaRequestExecutor(
             XaBranchAssociations branches,
@@ -48,6 +50,7 @@ public final class XaRequestExecutor {
         this.completion = completion;
         this.loop = loop;
         this.responses = responses;
+        this.frames = responses.frames();
     }
 
     public void start(
@@ -66,7 +69,7 @@ public final class XaRequestExecutor {
     /** Responds immediately: neither start nor end promises durability. */
     private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult answer) {
         if (request != NO_REQUEST) {
-            connection.write(peer -> frames.respond(peer, request, session.number(), answer));
+            connection.write(peer -> frames.branchAnswered(peer, request, session.number(), answer));
         }
     }
 
@@ -102,7 +105,7 @@ public final class XaRequestExecutor {
         if (isHeuristic(verb)) {
             connection.permissions().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
         }
-        session.afterDurable(peer -> frames.respond(peer, requested.request(), session.number(), answer));
+        session.afterDurable(peer -> frames.branchAnswered(peer, requested.request(), session.number(), answer));
     }
 
     private XaBranchResult complete(BrokerConnection connection, BranchVerb verb, BranchXid xid, long parts) {
@@ -144,25 +147,25 @@ public final class XaRequestExecutor {
             if (isAll) {
                 connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
-            List<XaResponseEncoder.BranchListingRow> listed = listed(isAll);
+            List<BranchListingRow> listed = listed(isAll);
             session.afterDurable(peer -> responses.readOnly(
-                    connection, request, () -> frames.list(peer, request, session.number(), listed)));
+                    connection, request, () -> frames.branchesListed(peer, request, session.number(), listed)));
         });
     }
 
     /** @param isAll whether to include branches that are not prepared */
-    private List<XaResponseEncoder.BranchListingRow> listed(boolean isAll) {
-        List<XaResponseEncoder.BranchListingRow> listed = new ArrayList<>();
+    private List<BranchListingRow> listed(boolean isAll) {
+        List<BranchListingRow> listed = new ArrayList<>();
         for (XaBranch branch : branches.store().all()) {
             if (isAll || branch.is(XaBranch.XaBranchState.PREPARED)) {
-                listed.add(new XaResponseEncoder.BranchListingRow(branch.xid(), stateOf(branch), branch, 0));
+                listed.add(new BranchListingRow(branch.xid(), stateOf(branch), branch, 0));
             }
         }
         branches.store().outcomes().heuristic().forEach((xid, entry) -> {
             BranchState state = entry.outcome() == BranchOutcome.HEURISTICALLY_COMMITTED
                     ? BranchState.HEURISTICALLY_COMMITTED
                     : BranchState.HEURISTICALLY_ROLLED_BACK;
-            listed.add(new XaResponseEncoder.BranchListingRow(xid, state, null, entry.completedMs()));
+            listed.add(new BranchListingRow(xid, state, null, entry.completedMs()));
         });
         if (listed.size() <= Protocol.MAX_GROUP_COUNT) {
             return listed;

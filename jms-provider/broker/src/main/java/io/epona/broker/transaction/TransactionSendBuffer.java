@@ -192,17 +192,28 @@ public final class TransactionSendBuffer {
         return large != null;
     }
 
-    /** Why the transaction cannot commit, or null if it can. */
-    public ErrorCode failure() {
-        return failure;
-    }
-
-    public String failureText() {
-        return failureText;
+    /**
+     * Rejects a transaction that cannot commit: a send was rejected or is missing, or its destination was deleted.
+     *
+     * @param expectedCount the number of messages that the client sent in the transaction
+     */
+    public void checkCommittable(long expectedCount) throws RequestRejectedException {
+        if (failure != null) {
+            throw new RequestRejectedException(failure, failureText);
+        } else if (sendCount != expectedCount) {
+            throw new RequestRejectedException(
+                    ErrorCode.TRANSACTION_ROLLED_BACK,
+                    "sends are missing: expected=" + expectedCount + " received=" + sendCount);
+        }
+        SendDestination deleted = deletedTarget();
+        if (deleted != null) {
+            throw new RequestRejectedException(
+                    ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + deleted.describe());
+        }
     }
 
     /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
-    public SendDestination deletedTarget() {
+    private SendDestination deletedTarget() {
         for (int i = 0; i < targets.size(); i++) {
             if (targets.get(i).failsTransactions()) {
                 return targets.get(i);

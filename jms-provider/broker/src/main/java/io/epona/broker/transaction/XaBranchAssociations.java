@@ -261,15 +261,12 @@ public final class XaBranchAssociations {
         }
         TransactionSendBuffer sends = session.transaction();
         sends.chargeFanOut(branch.work().consumedCount() > 0);
-        if (sends.failure() != null) {
-            return reject(branch, sends.failure(), sends.failureText());
-        } else if (sends.sendCount() != end.sendCount()) {
-            String counts = "expected=" + end.sendCount() + " received=" + sends.sendCount();
-            return reject(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "sends are missing: " + counts);
-        } else if (sends.deletedTarget() != null) {
-            String gone = sends.deletedTarget().describe();
-            return reject(branch, ErrorCode.TRANSACTION_ROLLED_BACK, "destination of a send was deleted: " + gone);
-        } else if (end.isRollbackOnly()) {
+        try {
+            sends.checkCommittable(end.sendCount());
+        } catch (RequestRejectedException e) {
+            return reject(branch, e.code(), e.getMessage());
+        }
+        if (end.isRollbackOnly()) {
             return reject(
                     branch,
                     ErrorCode.TRANSACTION_ROLLED_BACK,

@@ -157,8 +157,7 @@ public final class XaBranchCompleter {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.READ_ONLY;
         } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
-            branches.rollBack(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
-            return endRolledBack(branch);
+            return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
         branch.prepare(router.takeNumber(), store.nowMs());
         branches.windows().spend(branch);
@@ -183,15 +182,19 @@ public final class XaBranchCompleter {
             return new XaBranchResult(XAException.XA_RETRY, "parts of the branch are missing: " + counts);
         } else if (branch.work().deletedTarget() != null) {
             String gone = branch.work().deletedTarget().describe();
-            branches.rollBack(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
-            return endRolledBack(branch);
+            return reject(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
         }
         DestinationSendGate closed = branch.work().closedGate();
         if (closed != null) {
-            branches.rollBack(branch, XAException.XA_RBOTHER, closed.describe());
-            return endRolledBack(branch);
+            return reject(branch, XAException.XA_RBOTHER, closed.describe());
         }
         return null;
+    }
+
+    /** Rolls back and completes a branch that cannot be prepared or committed. */
+    private XaBranchResult reject(XaBranch branch, int code, String reason) {
+        branches.rollBack(branch, code, reason);
+        return endRolledBack(branch);
     }
 
     private XaBranchResult endRolledBack(XaBranch branch) {
@@ -216,8 +219,7 @@ public final class XaBranchCompleter {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.OK;
         } else if (!hasRoom(branch)) {
-            branches.rollBack(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
-            return endRolledBack(branch);
+            return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
         apply(branch, BranchOutcome.COMMITTED);
         return XaBranchResult.OK;

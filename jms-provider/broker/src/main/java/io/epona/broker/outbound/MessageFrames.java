@@ -1,4 +1,4 @@
-package io.epona.broker.session;
+package io.epona.broker.outbound;
 
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.runtime.ClientSocket;

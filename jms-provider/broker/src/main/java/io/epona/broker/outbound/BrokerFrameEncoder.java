@@ -1,14 +1,17 @@
-package io.epona.broker.session;
+package io.epona.broker.outbound;
 
 import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.store.ProducerOutcomes;
+import io.epona.broker.transaction.XaBranchResult;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.AuthenticatedEncoder;
+import io.epona.protocol.wire.BranchAnsweredEncoder;
 import io.epona.protocol.wire.BrowseAnsweredEncoder;
 import io.epona.protocol.wire.BrowsedEncoder;
 import io.epona.protocol.wire.ChallengeEncoder;
@@ -25,6 +28,7 @@ import io.epona.protocol.wire.SessionOpenedEncoder;
 import io.epona.protocol.wire.WelcomeEncoder;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
 
@@ -35,6 +39,8 @@ public final class BrokerFrameEncoder {
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final DeliveryFrameEncoder deliveries = new DeliveryFrameEncoder();
+    private final BranchListEncoder branchLists = new BranchListEncoder();
+    private final BranchAnsweredEncoder branchAnswered = new BranchAnsweredEncoder();
     private final WelcomeEncoder welcome = new WelcomeEncoder();
     private final DisconnectEncoder disconnect = new DisconnectEncoder();
     private final HeartbeatEncoder heartbeat = new HeartbeatEncoder();
@@ -134,7 +140,8 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + response.encodedLength());
     }
 
-    void sessionOpened(ClientSocket peer, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
+    public void sessionOpened(
+            ClientSocket peer, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
         Map<Long, ErrorCode> rejected = outcomes.rejections();
         int groupLength = SessionOpenedEncoder.RejectedEncoder.HEADER_SIZE
                 + rejected.size() * SessionOpenedEncoder.RejectedEncoder.sbeBlockLength();
@@ -152,7 +159,7 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + sessionOpened.encodedLength());
     }
 
-    void sendConfirmed(ClientSocket peer, long session, long sequence) {
+    public void sendConfirmed(ClientSocket peer, long session, long sequence) {
         MutableDirectBuffer buffer = peer.begin(HEADER + SendConfirmedEncoder.BLOCK_LENGTH);
         sendConfirmed
                 .wrapAndApplyHeader(buffer, peer.offset(), header)
@@ -161,7 +168,7 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + sendConfirmed.encodedLength());
     }
 
-    void sendRejected(ClientSocket peer, long session, long sequence, ErrorCode code, String reason) {
+    public void sendRejected(ClientSocket peer, long session, long sequence, ErrorCode code, String reason) {
         byte[] text = text(reason);
         MutableDirectBuffer buffer = peer.begin(
                 HEADER + SendRejectedEncoder.BLOCK_LENGTH + SendRejectedEncoder.textHeaderLength() + text.length);
@@ -174,7 +181,7 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + sendRejected.encodedLength());
     }
 
-    void producerCredit(ClientSocket peer, long session, long bytes) {
+    public void producerCredit(ClientSocket peer, long session, long bytes) {
         MutableDirectBuffer buffer = peer.begin(HEADER + ProducerCreditEncoder.BLOCK_LENGTH);
         producerCredit
                 .wrapAndApplyHeader(buffer, peer.offset(), header)
@@ -187,7 +194,8 @@ public final class BrokerFrameEncoder {
      * @param hasHoldEnded whether the client's unacknowledged messages were requeued, so that others may have received
      *     them
      */
-    void consumerOpened(ClientSocket peer, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
+    public void consumerOpened(
+            ClientSocket peer, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
         int groupLength = ConsumerOpenedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * ConsumerOpenedEncoder.RefusedEncoder.sbeBlockLength();
         MutableDirectBuffer buffer = peer.begin(HEADER + ConsumerOpenedEncoder.BLOCK_LENGTH + groupLength);
@@ -204,7 +212,7 @@ public final class BrokerFrameEncoder {
     }
 
     /** Rejects some of the deliveries that a resuming client has just claimed, while more claims are to follow. */
-    void heldRefused(ClientSocket peer, long consumer, LongArrayList refused) {
+    public void heldRefused(ClientSocket peer, long consumer, LongArrayList refused) {
         int groupLength = HeldRefusedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * HeldRefusedEncoder.RefusedEncoder.sbeBlockLength();
         MutableDirectBuffer buffer = peer.begin(HEADER + HeldRefusedEncoder.BLOCK_LENGTH + groupLength);
@@ -216,17 +224,30 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + frame.encodedLength());
     }
 
-    DeliveryFrameEncoder deliveries() {
-        return deliveries;
+    /**
+     * Delivers the message of a queue entry.
+     *
+     * @param batchKey stands for one consumer on one socket; null if it accepts no batches. Keeping the socket instead
+     *     would keep a closed in-process client, and its class loader, from being collected
+     */
+    public void delivery(
+            ClientSocket peer,
+            long consumer,
+            long deliveryId,
+            QueueEntryChunk chunk,
+            int index,
+            QueuedMessageReader message,
+            Object batchKey) {
+        deliveries.write(peer, consumer, deliveryId, chunk, index, message, batchKey);
     }
 
     /** Sends the iterator's current message to a browser. */
-    void browsed(ClientSocket peer, BrowseRequest request, QueueIterator walk, QueuedMessageReader message) {
+    public void browsed(ClientSocket peer, long request, int session, QueueIterator walk, QueuedMessageReader message) {
         int headLength = HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength();
         MutableDirectBuffer buffer = MessageFrames.begin(peer, headLength, message);
         browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), header)
-                .request(request.request())
-                .session(request.session())
+                .request(request)
+                .session(session)
                 .deliveryCount(walk.chunk().deliveryCount(walk.index()) + 1)
                 .messageNumber(walk.number())
                 .checksum(message.checksum());
@@ -235,12 +256,12 @@ public final class BrokerFrameEncoder {
     }
 
     /** Ends a browse response with the cursor for the next request. */
-    void browseAnswered(ClientSocket peer, BrowseRequest request, QueueIterator walk, long lastMessage) {
+    public void browseAnswered(ClientSocket peer, long request, int session, QueueIterator walk, long lastMessage) {
         MutableDirectBuffer buffer = peer.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
         browseAnswered
                 .wrapAndApplyHeader(buffer, peer.offset(), header)
-                .request(request.request())
-                .session(request.session())
+                .request(request)
+                .session(session)
                 .complete((short) (walk.isAtEnd() ? 1 : 0))
                 .priority((short) Math.max(0, walk.priority()))
                 .lastMessage(lastMessage)
@@ -248,7 +269,7 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + browseAnswered.encodedLength());
     }
 
-    void acknowledgeConfirmed(ClientSocket peer, long session, long sequence) {
+    public void acknowledgeConfirmed(ClientSocket peer, long session, long sequence) {
         MutableDirectBuffer buffer = peer.begin(HEADER + AcknowledgeConfirmedEncoder.BLOCK_LENGTH);
         acknowledgeConfirmed
                 .wrapAndApplyHeader(buffer, peer.offset(), header)
@@ -257,8 +278,25 @@ public final class BrokerFrameEncoder {
         peer.end(HEADER + acknowledgeConfirmed.encodedLength());
     }
 
+    public void branchAnswered(ClientSocket peer, long request, long session, XaBranchResult result) {
+        byte[] text = text(result.text());
+        MutableDirectBuffer buffer = peer.begin(
+                HEADER + BranchAnsweredEncoder.BLOCK_LENGTH + BranchAnsweredEncoder.textHeaderLength() + text.length);
+        branchAnswered
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .request(request)
+                .session(session)
+                .code(result.code())
+                .putText(text, 0, text.length);
+        peer.end(HEADER + branchAnswered.encodedLength());
+    }
+
+    public void branchesListed(ClientSocket peer, long request, long session, List<BranchListingRow> branches) {
+        branchLists.list(peer, request, session, branches);
+    }
+
     /** Encodes a reason, which may quote input of any length. */
-    static byte[] text(String text) {
+    private static byte[] text(String text) {
         return Utf8.truncate(text, MAX_TEXT_LENGTH).getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,12 +1,8 @@
-package io.epona.broker.session;
+package io.epona.broker.outbound;
 
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.broker.transaction.XaBranch;
-import io.epona.broker.transaction.XaBranchResult;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredEncoder;
-import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchesListedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +10,8 @@ import java.util.List;
 import javax.transaction.xa.Xid;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the broker's responses to XA requests. */
-final class XaResponseEncoder {
+/** Encodes listings of XA branches. */
+final class BranchListEncoder {
     private static final int HEADER = Protocol.HEADER_LENGTH;
     private static final int EMPTY_LIST_LENGTH =
             HEADER + BranchesListedEncoder.BLOCK_LENGTH + BranchesListedEncoder.BranchesEncoder.HEADER_SIZE;
@@ -30,23 +26,7 @@ final class XaResponseEncoder {
             + Xid.MAXBQUALSIZE;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final BranchAnsweredEncoder answered = new BranchAnsweredEncoder();
     private final BranchesListedEncoder listed = new BranchesListedEncoder();
-
-    /** One row of a branch listing. The branch is null if it was completed heuristically. */
-    record BranchListingRow(BranchXid xid, BranchState state, XaBranch branch, long completedMs) {}
-
-    void respond(ClientSocket peer, long request, long session, XaBranchResult answer) {
-        byte[] text = BrokerFrameEncoder.text(answer.text());
-        MutableDirectBuffer buffer = peer.begin(
-                HEADER + BranchAnsweredEncoder.BLOCK_LENGTH + BranchAnsweredEncoder.textHeaderLength() + text.length);
-        answered.wrapAndApplyHeader(buffer, peer.offset(), header)
-                .request(request)
-                .session(session)
-                .code(answer.code())
-                .putText(text, 0, text.length);
-        peer.end(HEADER + answered.encodedLength());
-    }
 
     /** Recovery needs every branch but no client id, so the ids that do not fit the frame are left empty. */
     void list(ClientSocket peer, long request, long session, List<BranchListingRow> branches) {

@@ -1,7 +1,8 @@
-package io.epona.broker.session;
+package io.epona.broker.outbound;
 
 import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.queue.MessageGroupKey;
+import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.runtime.ClientSocket;
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.Protocol;
@@ -27,36 +28,31 @@ final class DeliveryFrameEncoder {
 
     private long frame;
 
-    /**
-     * The fields of a {@code Delivery} frame other than the message.
-     *
-     * @param group see {@link MessageGroupKey}
-     */
-    record DeliveryFields(
-            long consumer, long deliveryId, long messageNumber, int deliveryCount, boolean isPersistent, long group) {
-        byte flags() {
-            byte flags = DeliveryFlagsEncoder.persistent((byte) 0, isPersistent);
-            flags = DeliveryFlagsEncoder.grouped(flags, group != MessageGroupKey.NONE);
-            return DeliveryFlagsEncoder.firstInGroup(flags, MessageGroupKey.isFirst(group));
-        }
-    }
-
-    /**
-     * @param batchKey stands for one consumer on one socket; null if it accepts no batches. Keeping the socket instead
-     *     would keep a closed in-process client, and its class loader, from being collected
-     */
-    void write(ClientSocket peer, DeliveryFields fields, QueuedMessageReader message, Object batchKey) {
+    /** See {@link BrokerFrameEncoder#delivery}. */
+    void write(
+            ClientSocket peer,
+            long consumer,
+            long deliveryId,
+            QueueEntryChunk chunk,
+            int index,
+            QueuedMessageReader message,
+            Object batchKey) {
+        long number = chunk.number(index);
+        int newCount = chunk.deliveryCount(index) + 1;
+        byte newFlags = flags(message.isPersistent(), chunk.group(index));
         boolean isAppended = batchKey != null
                 && batchKey == key
-                && fields.messageNumber() == nextNumber
-                && fields.deliveryId() == nextId
-                && fields.deliveryCount() == deliveryCount
-                && fields.flags() == flags
+                && number == nextNumber
+                && deliveryId == nextId
+                && newCount == deliveryCount
+                && newFlags == flags
                 && peer.appendDelivery(frame, message.checksum(), message.buffer(), message.offset(), message.length());
-        nextId = fields.deliveryId() + 1;
-        nextNumber = fields.messageNumber() + 1;
+        nextId = deliveryId + 1;
+        nextNumber = number + 1;
         if (!isAppended) {
-            writeFrame(peer, fields, message);
+            deliveryCount = newCount;
+            flags = newFlags;
+            writeFrame(peer, consumer, deliveryId, number, message);
             if (key != batchKey) {
                 // Skipping a redundant store avoids the garbage collector's write barrier.
                 key = batchKey;
@@ -64,22 +60,26 @@ final class DeliveryFrameEncoder {
         }
     }
 
-    private void writeFrame(ClientSocket peer, DeliveryFields fields, QueuedMessageReader message) {
+    private static byte flags(boolean isPersistent, long group) {
+        byte flags = DeliveryFlagsEncoder.persistent((byte) 0, isPersistent);
+        flags = DeliveryFlagsEncoder.grouped(flags, group != MessageGroupKey.NONE);
+        return DeliveryFlagsEncoder.firstInGroup(flags, MessageGroupKey.isFirst(group));
+    }
 
-        deliveryCount = fields.deliveryCount();
-        flags = fields.flags();
+    private void writeFrame(
+            ClientSocket peer, long consumer, long deliveryId, long number, QueuedMessageReader message) {
         MutableDirectBuffer buffer = MessageFrames.begin(peer, OVERHEAD, message);
         // Allocate the encoders each time: storing each peer's buffer in a long-lived one would make work for the
         // garbage collector.
         DeliveryEncoder delivery = new DeliveryEncoder()
                 .wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), new MessageHeaderEncoder());
-        delivery.consumer(fields.consumer())
+        delivery.consumer(consumer)
                 .deliveryCount(deliveryCount)
-                .deliveryId(fields.deliveryId())
-                .messageNumber(fields.messageNumber())
+                .deliveryId(deliveryId)
+                .messageNumber(number)
                 .checksum(message.checksum());
         buffer.putByte(delivery.offset() + DeliveryEncoder.flagsEncodingOffset(), flags);
-        MessageFrames.end(peer, buffer, OVERHEAD, fields.messageNumber(), message);
+        MessageFrames.end(peer, buffer, OVERHEAD, number, message);
         frame = peer.lastFrame();
     }
 }
