@@ -212,6 +212,7 @@ public final class BrokerCore {
         DestinationPolicyResolver policies = state.destinations().policies();
         DestinationRetention retention = new DestinationRetention(
                 state.destinations(),
+                state.publisher(),
                 state.numbers(),
                 state.ages(),
                 state.history(),

@@ -18,7 +18,6 @@ import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -182,7 +181,7 @@ public final class DeadLetterMover {
         describe(queue, chunk, index, message, properties);
         StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
         long position = journal.appendPosition();
-        publisher.store(List.of(target), copy, null, !MessageRemover.isRecorded(queue, chunk, index));
+        publisher.store(target, copy, !MessageRemover.isRecorded(queue, chunk, index));
         removed.clear();
         removal.remove(queue, chunk, index, removed);
         removal.record(queue, removed, true);

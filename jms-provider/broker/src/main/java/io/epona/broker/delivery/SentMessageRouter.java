@@ -61,6 +61,14 @@ public final class SentMessageRouter {
     private final List<MessageQueue> selected = new ArrayList<>();
     private final MessageNumberSequence numbers;
     private long publishedCount;
+    private AppendListener appendListener = (destination, number, length) -> {};
+
+    /** Notified of each new persistent message in the journal, in number order. Copies are not new. */
+    @FunctionalInterface
+    public interface AppendListener {
+        /** @param destination the number of the message's queue or topic */
+        void onAppended(int destination, long number, int length);
+    }
 
     public SentMessageRouter(
             DestinationRegistry destinations,
@@ -91,6 +99,15 @@ public final class SentMessageRouter {
     /** The number of messages sent since the broker started, including those that no queue received. */
     public long publishedCount() {
         return publishedCount;
+    }
+
+    public void setAppendListener(AppendListener listener) {
+        appendListener = listener;
+    }
+
+    /** Reports a persistent message that a large transaction has journaled, now that its commit has numbered it. */
+    public void onCommitted(SendDestination target, long number, int length) {
+        appendListener.onAppended(target.number(), number, length);
     }
 
     /** Counts messages sent to a target. */
@@ -200,7 +217,8 @@ public final class SentMessageRouter {
         if (!isRetained && !target.isQueue() && target.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
             noteGap(target, message, origin, endsGroup);
         }
-        return (isRetained || !queues.isEmpty()) && store(queues, isRetained, message, origin, endsGroup);
+        return (isRetained || !queues.isEmpty())
+                && store(target.number(), queues, isRetained, message, origin, endsGroup);
     }
 
     /**
@@ -306,17 +324,20 @@ public final class SentMessageRouter {
                 first, origin.producerId(), origin.sequence(), false, durableTargets(target.queues()));
         long position = effects.messageBatch(header, batch, endsGroup);
         for (int i = 0; i < messages.size(); i++) {
-            enqueue(target.queues(), first + i, position, entryFields(messages.get(i), false));
+            EntryFields fields = entryFields(messages.get(i), false);
+            appendListener.onAppended(target.number(), first + i, fields.length());
+            enqueue(target.queues(), first + i, position, fields);
         }
     }
 
-    /** Like {@link #publish}, but into these queues, regardless of the message's destination. */
-    boolean store(List<MessageQueue> queues, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
-        return store(queues, false, message, origin, endsGroup);
+    /** Like {@link #publish}, for the broker's own message to a queue, regardless of the queue's limits. */
+    void store(MessageQueue queue, StoredMessage message, boolean endsGroup) {
+        store(queue.number(), List.of(queue), false, message, null, endsGroup);
     }
 
     /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
     private boolean store(
+            int destination,
             List<MessageQueue> queues,
             boolean isRetained,
             StoredMessage message,
@@ -340,6 +361,9 @@ public final class SentMessageRouter {
             long slot = memory.store(message);
             memory.retain(slot, queues.size() - 1);
             position = ~slot;
+        }
+        if (isPersistent) {
+            appendListener.onAppended(destination, number, fields.length());
         }
         enqueue(queues, number, position, fields);
         return isPersistent;

@@ -1,6 +1,7 @@
 package io.epona.broker.retention;
 
 import io.epona.broker.delivery.MessageNumberSequence;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.history.HistoryArchive;
 import io.epona.broker.history.HistoryRun;
@@ -74,6 +75,7 @@ public final class DestinationRetention implements HistoryArchiver {
     /** Created after recovery. */
     public DestinationRetention(
             DestinationRegistry registry,
+            SentMessageRouter router,
             MessageNumberSequence numbers,
             MessageAges ages,
             MessageHistoryMetadata history,
@@ -91,6 +93,7 @@ public final class DestinationRetention implements HistoryArchiver {
         this.loop = loop;
         destinations = new RetentionPolicyTracker(registry, numbers, history);
         counter = new RetainedSizeCounter(history, numbers, log, destinations, loop);
+        router.setAppendListener(counter::onAppended);
         seenAppended = journal.appendPosition();
     }
 
@@ -222,7 +225,6 @@ public final class DestinationRetention implements HistoryArchiver {
         long last = history.hasCommitOfUnknownEnd(oldestEnd) ? archive.countedUpTo() : 0;
         last = Math.max(last, history.lastDroppedWith(oldestEnd));
         if (archive.countedUpTo() < last) {
-            counter.request();
             return false;
         }
         totals = computeTotals(clock.time());

@@ -10,22 +10,26 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
- * Measures each destination's history by following the end of the log, mostly while that is still in memory. The same
- * scan continues after a restart or failover, and goes back when a destination with messages is given retention. Event
- * loop only.
+ * Measures each destination's history. Messages are noted as they are appended, and counted at the end of the duty cycle,
+ * when the retention of new destinations is known. Event loop only.
+ *
+ * <p>The log is scanned only for messages that were not noted: those since the last journaled sizes after a restart or
+ * failover, those that a destination had before it was given retention, and those of an exceptionally long duty cycle.
  */
 final class RetainedSizeCounter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(RetainedSizeCounter.class);
 
-    /** The log is read once it has grown by this much, or by a fraction of a small segment. */
-    private static final int BATCH_LENGTH = 256 * 1024;
+    /** How many messages are noted between two steps. */
+    static final int NOTED_LIMIT = 64 * 1024;
 
-    private static final int BATCHES_PER_SEGMENT = 4;
+    private static final int VALUES_PER_MESSAGE = 3;
+    private static final long NOT_NOTING = Long.MAX_VALUE;
 
-    /** How long less than a batch stays uncounted. */
-    private static final long DELAY_MS = 1_000;
+    /** How long after new messages an idle broker runs a duty cycle, in which compaction sees the new sizes. */
+    private static final long WAKE_MS = 1_000;
 
     private static final long RETRY_MS = 10_000;
 
@@ -37,12 +41,17 @@ final class RetainedSizeCounter {
     private final RetentionPolicyTracker destinations;
     private final BrokerEventLoop loop;
 
-    /** Holds no pin: compaction waits for {@link #position} instead. Null while nothing is retained. */
+    /** The destination, number and length of each message that was appended since the last step. */
+    private final LongArrayList noted = new LongArrayList();
+
+    /** All messages with higher numbers are in {@link #noted}. */
+    private long notedAfter = NOT_NOTING;
+
+    /** Holds no pin: compaction waits for {@link #position} instead. Null unless a scan is in progress. */
     private JournalMessageScanner scanner;
 
-    private long countedUpTo;
-    private boolean isDue;
-    private boolean isScheduled;
+    private long scannedUpTo;
+    private boolean isWakeScheduled;
     private boolean isPaused;
 
     RetainedSizeCounter(
@@ -65,13 +74,19 @@ final class RetainedSizeCounter {
         return scanner == null ? journal.appendPosition() : scanner.readPosition();
     }
 
-    /** Makes the following steps count the whole log. */
-    void request() {
-        isDue = true;
+    /** See {@link io.epona.broker.delivery.SentMessageRouter.AppendListener}. */
+    void onAppended(int destination, long number, int length) {
+        if (noted.size() == NOTED_LIMIT * VALUES_PER_MESSAGE) {
+            notedAfter = NOT_NOTING;
+        } else if (notedAfter != NOT_NOTING) {
+            noted.addLong(destination);
+            noted.addLong(number);
+            noted.addLong(length);
+        }
     }
 
     /**
-     * Counts some messages, if enough have been appended.
+     * Counts the new messages, or continues the scan for earlier ones.
      *
      * @param length how many bytes of the log may be read
      * @return whether another step should follow
@@ -79,40 +94,46 @@ final class RetainedSizeCounter {
     boolean step(int length) {
         if (archive.isEmpty()) {
             scanner = null;
-            return false;
-        } else if (isPaused) {
-            return false;
+        } else if (archive.countedUpTo() >= notedAfter) {
+            scanner = null;
+            countNoted();
+        } else if (!isPaused) {
+            scan(length);
         }
-        // Compaction may drop the start of a large transaction that is counted, while the scan is still in it.
-        boolean isDropped = scanner != null && (position() < journal.oldestPosition() || scanner.isLost());
-        if (scanner == null || isDropped || countedUpTo != archive.countedUpTo()) {
-            open(archive.countedUpTo());
+        noted.clear();
+        notedAfter = archive.isEmpty() ? NOT_NOTING : numbers.last();
+        return scanner != null && !isPaused;
+    }
+
+    private void countNoted() {
+        for (int i = 0; i < noted.size(); i += VALUES_PER_MESSAGE) {
+            RetainedDestination destination = archive.find((int) noted.getLong(i));
+            if (destination != null) {
+                destination.count(noted.getLong(i + 1), (int) noted.getLong(i + 2), journal.segmentLength());
+                wakeLater();
+            }
         }
-        long behind = journal.appendPosition() - position();
-        isDue |= behind >= Math.min(BATCH_LENGTH, journal.segmentLength() / BATCHES_PER_SEGMENT)
-                || behind > 0 && position() < journal.oldestEndPosition();
-        if (isDue) {
-            count(length);
-        } else if (behind > 0 && !isScheduled && numbers.last() > countedUpTo) {
-            // Not for any record: a leader that wakes up writes one to confirm its leadership.
-            isScheduled = true;
-            loop.schedule(DELAY_MS, () -> {
-                isScheduled = false;
-                isDue = true;
+        archive.setCountedUpTo(Math.max(archive.countedUpTo(), numbers.last()));
+    }
+
+    private void wakeLater() {
+        if (!isWakeScheduled) {
+            isWakeScheduled = true;
+            loop.schedule(WAKE_MS, () -> {
+                isWakeScheduled = false;
                 loop.requestCycle();
             });
         }
-        return isDue;
     }
 
-    private void open(long after) {
-        scanner = JournalMessageScanner.ofAllAppended(log, history, after);
-        scanner.close();
-        countedUpTo = after;
-        isDue = true;
-    }
-
-    private void count(int length) {
+    private void scan(int length) {
+        // Compaction may drop the start of a large transaction that is counted, while the scan is still in it.
+        boolean isDropped = scanner != null && (position() < journal.oldestPosition() || scanner.isLost());
+        if (scanner == null || isDropped || scannedUpTo != archive.countedUpTo()) {
+            scannedUpTo = archive.countedUpTo();
+            scanner = JournalMessageScanner.ofAllAppended(log, history, scannedUpTo);
+        }
+        boolean isComplete = false;
         try {
             boolean reachesEnd = scanner.extend(length);
             scanner.refill(length);
@@ -120,10 +141,11 @@ final class RetainedSizeCounter {
                 RetainedDestination destination = destinations.destinationOf(scanner.message(), scanner.found());
                 if (destination != null) {
                     destination.count(scanner.found(), scanner.message().length(), journal.segmentLength());
+                    wakeLater();
                 }
             }
-            isDue = !(reachesEnd && scanner.isAtEnd());
-            countedUpTo = Math.max(countedUpTo, isDue ? scanner.number() : numbers.last());
+            isComplete = reachesEnd && scanner.isAtEnd();
+            scannedUpTo = Math.max(scannedUpTo, isComplete ? numbers.last() : scanner.number());
         } catch (JournalFailedException e) {
             // The scan has reported and skipped any damage.
             if (!e.isDamage()) {
@@ -132,7 +154,8 @@ final class RetainedSizeCounter {
         } finally {
             scanner.close();
         }
-        archive.setCountedUpTo(countedUpTo);
+        archive.setCountedUpTo(scannedUpTo);
+        scanner = isComplete ? null : scanner;
     }
 
     /** A segment that cannot be read may become readable again, and must not be dropped uncounted. */

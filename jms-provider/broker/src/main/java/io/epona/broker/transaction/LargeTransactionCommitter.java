@@ -97,6 +97,10 @@ public final class LargeTransactionCommitter {
                 queues = message == null ? queues : route.target().selected(message, sender, scratch);
                 exclude(route.queues(), queues, number, excluded);
             }
+            if (route.target() != null
+                    && !QueueEntryAttributes.isSpilled(walk.chunk().traits(walk.index()))) {
+                router.onCommitted(route.target(), number, walk.chunk().length(walk.index()));
+            }
             move(walk, number, queues);
         }
         excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers, false));
