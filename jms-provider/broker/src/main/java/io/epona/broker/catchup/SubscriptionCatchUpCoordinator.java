@@ -146,7 +146,7 @@ public final class SubscriptionCatchUpCoordinator {
             throw rejection("an in-memory broker retains no history");
         }
         long now = TimeUnit.MILLISECONDS.toMicros(clock.time());
-        MessageAges ages = state.destinations().targets().ages();
+        MessageAges ages = state.ages();
         long after = from < 0
                 ? Math.max(Beginning.OLDEST, ages.lastNumberBefore(TimeUnit.MICROSECONDS.toMillis(now + from)))
                 : from;

@@ -21,7 +21,7 @@ public final class SendCapacityCheck {
         this.heap = throttle.heap();
     }
 
-    /** Whether messages of this total size fit without the heap's reserve. If so, {@link #admit} accepts them. */
+    /** Whether messages of this total size fit without the heap's reserve. */
     public boolean hasRoomFor(SendMode mode, SendDestination target, int count, int length) {
         return throttle.hasRoomFor(count, length, target.queues().size())
                 && heap.hasRoomFor(Use.STORAGE, entryBytes(mode, target, count));

@@ -114,8 +114,8 @@ public final class BrokerSendPipeline {
     }
 
     /**
-     * Whether the messages from an index on are certain to be accepted: they are valid, within the credit, alike in
-     * destination and durability, and nothing can block or reject them.
+     * Whether the messages from an index on have the same outcome: they are valid, within the credit, alike in destination
+     * and durability, and there is room for all of them.
      */
     private boolean isRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
         if (mode == SendMode.UNCONFIRMED
@@ -212,8 +212,10 @@ public final class BrokerSendPipeline {
                 publishUnconfirmed(target, first);
             }
         } catch (RequestRejectedException e) {
-            assert to == from + 1 : "a run of several messages is rejected";
-            reject(sequence, mode, first, e, isDiskFull);
+            // Even a run of several: the disk may have filled up since it was chosen.
+            for (int i = from; i < to; i++) {
+                reject(sequence + (i - from), mode, messages.get(i), e, isDiskFull);
+            }
         }
         if (mode == SendMode.UNCONFIRMED) {
             // The warning precedes the credit, so that the client sends no more than a window without heeding it.
