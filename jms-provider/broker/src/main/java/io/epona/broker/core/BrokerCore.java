@@ -28,7 +28,6 @@ import io.epona.broker.delivery.QueuedMessageReader;
 import io.epona.broker.delivery.RedeliveryHandler;
 import io.epona.broker.destination.BacklogIndexRegistry;
 import io.epona.broker.destination.DestinationPolicyResolver;
-import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.flow.FlowControl;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.inbound.AdminRequestDecoder;
@@ -55,7 +54,6 @@ import io.epona.broker.retention.DestinationRetention;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ResponsesAwaitingDurability;
 import io.epona.broker.schedule.CronScheduler;
 import io.epona.broker.session.BrokerSessionFactory;
@@ -173,7 +171,7 @@ public final class BrokerCore {
         throttle.heap().setCensus(new HeapUsageCounter(state, connections));
         this.scheduler = scheduler();
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
-        this.acceptor = acceptor(throttle.heap(), requests(policies));
+        this.acceptor = acceptor(requests(policies));
         List<JournaledState> recorded = journaledParts();
 
         this.checkpoints = new BrokerStateCheckpointer(journal, state, recorded, recovery);
@@ -343,8 +341,7 @@ public final class BrokerCore {
                 sessions);
     }
 
-    private ConnectionAcceptor acceptor(HeapBudget heap, ClientRequestDecoder requests) {
-        SendDestinationRegistry targets = state.destinations().targets();
+    private ConnectionAcceptor acceptor(ClientRequestDecoder requests) {
         return new ConnectionAcceptor(
                 settings,
                 access,
@@ -352,9 +349,9 @@ public final class BrokerCore {
                 clock,
                 frames,
                 state.effects(),
-                targets,
+                state.destinations().targets(),
                 deliveries.statistics(),
-                heap,
+                flow.throttle().heap(),
                 connections,
                 requests);
     }
