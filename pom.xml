@@ -38,6 +38,7 @@
         <module>jms-provider/protocol</module>
         <module>jms-provider/client</module>
         <module>jms-provider/broker</module>
+        <module>jms-provider/tools</module>
         <module>cluster-aeron</module>
         <module>jms-provider/demo</module>
         <module>jms-provider/server</module>
@@ -132,6 +133,11 @@
             <dependency>
                 <groupId>io.epona</groupId>
                 <artifactId>epona-broker</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-tools</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

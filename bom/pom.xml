@@ -63,6 +63,11 @@
             </dependency>
             <dependency>
                 <groupId>io.epona</groupId>
+                <artifactId>epona-tools</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
                 <artifactId>epona-spring-boot-starter</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -60,6 +60,19 @@
                             </sources>
                         </configuration>
                     </execution>
+                    <!-- The model-based test backs up and restores with the real tools. Their module depends on this
+                         one, so a test dependency would be a cycle. -->
+                    <execution>
+                        <id>add-tools</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>${epona.root}/jms-provider/tools/src/main/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>add-sbe-sources</id>
                         <goals>

@@ -20,6 +20,10 @@
         </dependency>
         <dependency>
             <groupId>io.epona</groupId>
+            <artifactId>epona-tools</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
             <artifactId>epona-cluster</artifactId>
         </dependency>
         <dependency>

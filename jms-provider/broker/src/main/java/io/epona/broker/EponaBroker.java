@@ -1,7 +1,7 @@
 package io.epona.broker;
 
 import io.epona.broker.BrokerStartException.Reason;
-import io.epona.broker.backup.DataDirectoryRestore;
+import io.epona.broker.backup.DataDirectoryLayout;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.replica.LeadershipLostException;
@@ -183,7 +183,7 @@ public final class EponaBroker implements AutoCloseable {
     /** A broker would start there without any message, as if that were the restored state. */
     private void rejectUnrestoredDirectory() throws BrokerStartException {
         Optional<String> problem =
-                settings.isDurable() ? DataDirectoryRestore.whyUnusable(settings.directory()) : Optional.empty();
+                settings.isDurable() ? DataDirectoryLayout.whyUnusable(settings.directory()) : Optional.empty();
         if (problem.isPresent()) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
         }

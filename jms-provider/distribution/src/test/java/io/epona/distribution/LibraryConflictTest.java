@@ -81,7 +81,8 @@ class LibraryConflictTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"shaded", "buffer", "journal", "protocol", "client", "broker", "cluster", "server"})
+    @ValueSource(
+            strings = {"shaded", "buffer", "journal", "protocol", "client", "broker", "tools", "cluster", "server"})
     void shouldHaveAStableModuleNameAndNoClassOfAnotherProject(String artifact) throws IOException {
         Path jar = Path.of(jars("epona-" + artifact));
 

@@ -32,6 +32,7 @@ class ArchitectureTest {
     private static final String CLIENT = "io.epona.jms..";
     private static final String BROKER = "io.epona.broker..";
     private static final String TRANSPORT = "io.epona.broker.transport..";
+    private static final String TOOLS = "io.epona.tools..";
     private static final String SHADED = "io.epona.shaded..";
     private static final String NETTY = "io.epona.shaded.io.netty..";
 
@@ -82,6 +83,11 @@ class ArchitectureTest {
     @Test
     void shouldLetTheBrokerDependOnlyOnProtocolAndJournal() {
         check(onlyDependOn(BROKER, PROTOCOL, JOURNAL, BUFFER, LOGGING));
+    }
+
+    @Test
+    void shouldLetTheToolsDependOnlyOnTheBrokerAndBelow() {
+        check(onlyDependOn(TOOLS, BROKER, PROTOCOL, JOURNAL, BUFFER, LOGGING));
     }
 
     @Test

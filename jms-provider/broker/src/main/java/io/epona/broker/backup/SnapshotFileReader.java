@@ -47,7 +47,7 @@ final class SnapshotFileReader {
         long base = records.segment().basePosition();
         Digest known = digests.get(base);
         if (known == null || known.position() != position || known.length() != length) {
-            MessageDigest digest = BackupSegmentFile.newDigest();
+            MessageDigest digest = BackupRange.newDigest();
             ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_LENGTH, length));
             for (int done = 0; done < length; done += block.limit()) {
                 records.readRaw(position + done, block.clear().limit(Math.min(block.capacity(), length - done)));

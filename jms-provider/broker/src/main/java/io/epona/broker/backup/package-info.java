@@ -1,8 +1,6 @@
 /**
- * Online backup and restore.
- *
- * <p>A backup is the broker's log up to one position, so restoring it equals recovering from a crash at that instant.
- * {@link io.epona.broker.backup.BackupRequestHandler} serves the log from within the broker; the other public classes
- * run in the command line's process.
+ * The broker's side of online backup. A backup is the broker's log up to one position, so restoring it equals
+ * recovering from a crash at that instant. {@link io.epona.broker.backup.BackupRequestHandler} serves snapshots of the
+ * log; the module {@code epona-tools} writes, verifies and restores backups.
  */
 package io.epona.broker.backup;

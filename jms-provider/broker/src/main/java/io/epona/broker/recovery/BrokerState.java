@@ -106,7 +106,7 @@ public record BrokerState(
     }
 
     /** Counts the references of the recovered messages to the log. */
-    void retainAll(SegmentReferences log) {
+    public void retainAll(SegmentReferences log) {
         references.open(log);
         destinations.durableQueues().forEach(references::retainAll);
         large.retainAll();

@@ -1,10 +1,12 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.inspect.RawJournalSegmentReader;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.journal.segment.SegmentHeader;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,15 +63,23 @@ public record ResyncJournalFile(Path path, long length) {
         long found = NO_JOURNAL;
         try (var list = Files.newDirectoryStream(directory, "*.epj")) {
             for (Path file : list) {
-                try (RawJournalSegmentReader segment = RawJournalSegmentReader.open(file, 0)) {
-                    // A crash may leave the newest file without a header.
-                    if (segment.isHeaderIntact()) {
-                        return segment.journalId();
-                    }
-                    found = UNREADABLE;
+                byte[] header = readHeader(file);
+                // A crash may leave the newest file without a header.
+                if (SegmentHeader.isIntact(header)) {
+                    return SegmentHeader.decode(header).journalId();
                 }
+                found = UNREADABLE;
             }
         }
         return found;
+    }
+
+    /** The missing part of a truncated header reads as zeros. */
+    private static byte[] readHeader(Path file) throws IOException {
+        byte[] header = new byte[SegmentHeader.LENGTH];
+        try (InputStream in = Files.newInputStream(file)) {
+            FileErrors.naming("read", file, () -> in.readNBytes(header, 0, header.length));
+        }
+        return header;
     }
 }

@@ -1,12 +1,12 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.backup.BackupProgress;
-import io.epona.broker.backup.BackupReader;
-import io.epona.broker.backup.BackupSummary;
-import io.epona.broker.backup.BackupWriter;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.SimulatedBackupDisk;
 import io.epona.testing.model.ModelViolation;
+import io.epona.tools.backup.BackupProgress;
+import io.epona.tools.backup.BackupReader;
+import io.epona.tools.backup.BackupSummary;
+import io.epona.tools.backup.BackupWriter;
 import java.io.IOException;
 
 /** The backups of a run of the model-based test. Those between two restores go to one directory, incrementally. */

@@ -1,6 +1,5 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.backup.BackupReader;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.SimulatedCluster;
 import io.epona.journal.DurabilityListener;
@@ -13,6 +12,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.tools.backup.BackupReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

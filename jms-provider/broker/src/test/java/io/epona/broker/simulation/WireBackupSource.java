@@ -1,6 +1,5 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.backup.BackupSource;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
@@ -14,6 +13,7 @@ import io.epona.protocol.wire.DeleteScheduleEncoder;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.EndBackupEncoder;
 import io.epona.protocol.wire.ReadBackupEncoder;
+import io.epona.tools.backup.BackupSource;
 import java.io.IOException;
 
 /** The requests of a backup, over a simulated connection. */

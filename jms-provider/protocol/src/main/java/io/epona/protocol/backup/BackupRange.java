@@ -2,6 +2,8 @@ package io.epona.protocol.backup;
 
 import io.epona.protocol.wire.ReadBackupDecoder;
 import io.epona.protocol.wire.ReadBackupEncoder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /**
  * A part of a snapshot to read. It ends with its segment's records at the latest.
@@ -18,5 +20,14 @@ public record BackupRange(long snapshot, long position, int maxLength, boolean i
 
     public ReadBackupEncoder encode(ReadBackupEncoder frame) {
         return frame.snapshot(snapshot).position(position).maxLength(maxLength).digest((short) (isDigest ? 1 : 0));
+    }
+
+    /** The digest with which broker and client compare a range. */
+    public static MessageDigest newDigest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 }

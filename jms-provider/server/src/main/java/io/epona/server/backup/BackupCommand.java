@@ -1,10 +1,5 @@
 package io.epona.server.backup;
 
-import io.epona.broker.backup.BackupDirectoryLock;
-import io.epona.broker.backup.BackupReader;
-import io.epona.broker.backup.BackupSummary;
-import io.epona.broker.backup.BackupWriter;
-import io.epona.broker.backup.DataDirectoryRestore;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -17,6 +12,11 @@ import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.shell.VerboseCommand;
+import io.epona.tools.backup.BackupDirectoryLock;
+import io.epona.tools.backup.BackupReader;
+import io.epona.tools.backup.BackupSummary;
+import io.epona.tools.backup.BackupWriter;
+import io.epona.tools.backup.DataDirectoryRestore;
 import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.IOException;

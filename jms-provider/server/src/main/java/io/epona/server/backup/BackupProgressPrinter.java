@@ -1,10 +1,10 @@
 package io.epona.server.backup;
 
-import io.epona.broker.backup.BackupProgress;
-import io.epona.broker.backup.BackupSummary;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.backup.BackupProgress;
+import io.epona.tools.backup.BackupSummary;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Locale;

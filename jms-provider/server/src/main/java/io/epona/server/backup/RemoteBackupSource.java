@@ -1,6 +1,5 @@
 package io.epona.server.backup;
 
-import io.epona.broker.backup.BackupSource;
 import io.epona.jms.link.BackupRequestSender;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.ResumableConnection;
@@ -8,6 +7,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.tools.backup.BackupSource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import org.slf4j.Logger;

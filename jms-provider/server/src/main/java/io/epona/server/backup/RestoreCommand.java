@@ -1,12 +1,12 @@
 package io.epona.server.backup;
 
-import io.epona.broker.backup.DataDirectoryRestore;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.server.shell.VerboseCommand;
+import io.epona.tools.backup.DataDirectoryRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

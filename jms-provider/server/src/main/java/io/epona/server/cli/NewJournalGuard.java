@@ -1,6 +1,6 @@
 package io.epona.server.cli;
 
-import io.epona.broker.backup.DataDirectoryRestore;
+import io.epona.broker.backup.DataDirectoryLayout;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
@@ -43,7 +43,7 @@ final class NewJournalGuard {
         // The broker itself rejects a directory that is unusable.
         if (NewDirectoryCheck.hasJournal(data)
                 || Files.isRegularFile(data)
-                || DataDirectoryRestore.whyUnusable(data).isPresent()) {
+                || DataDirectoryLayout.whyUnusable(data).isPresent()) {
             return;
         }
         // A node that has run here before is in the middle of a resync, or waits for one.

@@ -1,13 +1,6 @@
 package io.epona.server.definition;
 
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.transfer.BrokerDefinition;
-import io.epona.broker.transfer.BrokerDefinitions;
-import io.epona.broker.transfer.DefinitionsPlan;
-import io.epona.broker.transfer.DestinationDefinition;
-import io.epona.broker.transfer.DestinationUri;
-import io.epona.broker.transfer.DurableSubscriptionDefinition;
-import io.epona.broker.transfer.ScheduleDefinition;
 import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
@@ -15,6 +8,13 @@ import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.text.JmsNameValidator;
 import io.epona.protocol.text.Utf8;
 import io.epona.server.shell.BrokerLogin;
+import io.epona.tools.transfer.BrokerDefinition;
+import io.epona.tools.transfer.BrokerDefinitions;
+import io.epona.tools.transfer.DefinitionsPlan;
+import io.epona.tools.transfer.DestinationDefinition;
+import io.epona.tools.transfer.DestinationUri;
+import io.epona.tools.transfer.DurableSubscriptionDefinition;
+import io.epona.tools.transfer.ScheduleDefinition;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;

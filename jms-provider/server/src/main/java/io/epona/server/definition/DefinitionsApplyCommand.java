@@ -1,10 +1,5 @@
 package io.epona.server.definition;
 
-import io.epona.broker.transfer.BrokerDefinitions;
-import io.epona.broker.transfer.DefinitionsPlan;
-import io.epona.broker.transfer.DestinationDefinition;
-import io.epona.broker.transfer.DurableSubscriptionDefinition;
-import io.epona.broker.transfer.ScheduleDefinition;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLogin;
@@ -16,6 +11,11 @@ import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.transfer.BrokerDefinitions;
+import io.epona.tools.transfer.DefinitionsPlan;
+import io.epona.tools.transfer.DestinationDefinition;
+import io.epona.tools.transfer.DurableSubscriptionDefinition;
+import io.epona.tools.transfer.ScheduleDefinition;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;

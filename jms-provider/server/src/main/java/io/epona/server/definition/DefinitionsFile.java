@@ -1,15 +1,15 @@
 package io.epona.server.definition;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.epona.broker.transfer.BrokerDefinition;
-import io.epona.broker.transfer.BrokerDefinitions;
-import io.epona.broker.transfer.ImportedFields;
-import io.epona.broker.transfer.InvalidImportException;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonObjectParser;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.transfer.BrokerDefinition;
+import io.epona.tools.transfer.BrokerDefinitions;
+import io.epona.tools.transfer.ImportedFields;
+import io.epona.tools.transfer.InvalidImportException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.server.text.KeyValueFormat;
+import io.epona.tools.inspect.JournalContentSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.epona.server.journal;
 
-import io.epona.broker.transfer.InvalidImportException;
 import io.epona.journal.JournalFailedException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
+import io.epona.tools.transfer.InvalidImportException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.epona.broker.transfer.ExportedBrokerState;
-import io.epona.broker.transfer.InvalidImportException;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.text.JsonObjectParser;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.InvalidImportException;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;

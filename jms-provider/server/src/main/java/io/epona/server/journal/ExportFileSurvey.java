@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.broker.transfer.ExportedBrokerState;
-import io.epona.broker.transfer.ImportedFields;
-import io.epona.broker.transfer.ImportedMessage;
-import io.epona.broker.transfer.InvalidImportException;
-import io.epona.broker.transfer.MessageImportEncoder;
 import io.epona.protocol.BranchXid;
+import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.ImportedFields;
+import io.epona.tools.transfer.ImportedMessage;
+import io.epona.tools.transfer.InvalidImportException;
+import io.epona.tools.transfer.MessageImportEncoder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

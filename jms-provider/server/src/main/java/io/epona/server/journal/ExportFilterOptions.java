@@ -1,9 +1,9 @@
 package io.epona.server.journal;
 
-import io.epona.broker.transfer.DestinationUri;
 import io.epona.server.TypoCorrection;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.tools.transfer.DestinationUri;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;

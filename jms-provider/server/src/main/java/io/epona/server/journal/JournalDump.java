@@ -1,9 +1,6 @@
 package io.epona.server.journal;
 
 import io.epona.broker.batch.MessageBatchRecord;
-import io.epona.broker.inspect.DamagedBatchSplitter;
-import io.epona.broker.inspect.JournalEffectDescriber;
-import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
@@ -11,6 +8,9 @@ import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
+import io.epona.tools.inspect.DamagedBatchSplitter;
+import io.epona.tools.inspect.JournalEffectDescriber;
+import io.epona.tools.inspect.JournalEffectDescription;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;

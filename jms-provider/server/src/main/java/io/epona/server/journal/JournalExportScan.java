@@ -1,16 +1,16 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactJournalGroupReader;
-import io.epona.broker.offline.DamageTolerantJournal;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.transfer.DestinationUri;
-import io.epona.broker.transfer.JournalExportSource;
-import io.epona.broker.transfer.RetainedMessageIndex;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
 import io.epona.server.text.KeyValueFormat;
+import io.epona.tools.inspect.IntactJournalGroupReader;
+import io.epona.tools.offline.DamageTolerantJournal;
+import io.epona.tools.transfer.DestinationUri;
+import io.epona.tools.transfer.JournalExportSource;
+import io.epona.tools.transfer.RetainedMessageIndex;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

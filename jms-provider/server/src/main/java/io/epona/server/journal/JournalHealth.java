@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactJournalGroupReader;
-import io.epona.broker.recovery.OfflineConsistencyCheck;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.tools.inspect.IntactJournalGroupReader;
+import io.epona.tools.inspect.OfflineConsistencyCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

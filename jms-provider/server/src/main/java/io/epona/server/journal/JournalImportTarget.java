@@ -1,16 +1,16 @@
 package io.epona.server.journal;
 
-import io.epona.broker.backup.DataDirectoryRestore;
-import io.epona.broker.offline.OfflineMessageImporter;
+import io.epona.broker.backup.DataDirectoryLayout;
 import io.epona.broker.replica.ResyncJournalFile;
-import io.epona.broker.transfer.ExportedBrokerState;
-import io.epona.broker.transfer.InvalidImportException;
-import io.epona.broker.transfer.MessageImportEncoder;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.tools.offline.OfflineMessageImporter;
+import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.InvalidImportException;
+import io.epona.tools.transfer.MessageImportEncoder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ final class JournalImportTarget implements MessageImportTarget {
                             + directory,
                     null);
         }
-        Optional<String> unusable = DataDirectoryRestore.whyUnusable(directory);
+        Optional<String> unusable = DataDirectoryLayout.whyUnusable(directory);
         if (unusable.isPresent()) {
             throw new CommandFailedException(CliExitCode.FAILED, unusable.get(), null);
         }

@@ -1,10 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.backup.DataDirectoryRestore;
-import io.epona.broker.inspect.IntactJournalGroupReader;
-import io.epona.broker.offline.DamageTolerantJournal;
-import io.epona.broker.offline.JournalRepairCopier;
-import io.epona.broker.recovery.OfflineConsistencyCheck;
+import io.epona.broker.backup.DataDirectoryLayout;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
@@ -13,6 +9,10 @@ import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.tools.inspect.IntactJournalGroupReader;
+import io.epona.tools.inspect.OfflineConsistencyCheck;
+import io.epona.tools.offline.DamageTolerantJournal;
+import io.epona.tools.offline.JournalRepairCopier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -31,7 +31,7 @@ final class JournalRepair {
     /** Space for the active segment and the preallocated next one. */
     private static final long SPARE_LENGTH = 2L * 64 * 1024 * 1024;
 
-    private static final String UNFINISHED = DataDirectoryRestore.UNFINISHED;
+    private static final String UNFINISHED = DataDirectoryLayout.UNFINISHED;
 
     private final Path source;
     private final Path segments;

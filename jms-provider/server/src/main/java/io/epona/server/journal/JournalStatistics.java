@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.broker.inspect.JournalEffectDescriber;
-import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
+import io.epona.tools.inspect.JournalContentSummary;
+import io.epona.tools.inspect.JournalEffectDescriber;
+import io.epona.tools.inspect.JournalEffectDescription;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.broker.inspect.QueueContentSummary;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.tools.inspect.JournalContentSummary;
+import io.epona.tools.inspect.QueueContentSummary;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactJournalGroupReader;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
@@ -12,6 +11,7 @@ import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.inspect.IntactJournalGroupReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

@@ -1,14 +1,14 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.broker.inspect.JournalEffectDescriber;
-import io.epona.broker.inspect.JournalEffectDescription;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.HistoryRunRecord;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
+import io.epona.tools.inspect.JournalContentSummary;
+import io.epona.tools.inspect.JournalEffectDescriber;
+import io.epona.tools.inspect.JournalEffectDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.IntactJournalGroupReader;
-import io.epona.broker.recovery.OfflineConsistencyCheck;
 import io.epona.journal.JournalCheckpoint;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalDamagedRange;
@@ -17,6 +15,8 @@ import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.inspect.IntactJournalGroupReader;
+import io.epona.tools.inspect.OfflineConsistencyCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

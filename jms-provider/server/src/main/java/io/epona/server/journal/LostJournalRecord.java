@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.broker.inspect.JournalEffectDescription;
-import io.epona.broker.inspect.QueueContentSummary;
+import io.epona.tools.inspect.JournalContentSummary;
+import io.epona.tools.inspect.JournalEffectDescription;
+import io.epona.tools.inspect.QueueContentSummary;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

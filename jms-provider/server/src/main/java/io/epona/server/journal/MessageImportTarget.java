@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.transfer.InvalidImportException;
+import io.epona.tools.transfer.InvalidImportException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;

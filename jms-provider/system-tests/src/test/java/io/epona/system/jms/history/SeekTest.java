@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.broker.inspect.JournalContentSummary;
-import io.epona.broker.inspect.JournalEffectDescriber;
-import io.epona.broker.offline.JournalRepairCopier;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.tools.inspect.JournalContentSummary;
+import io.epona.tools.inspect.JournalEffectDescriber;
+import io.epona.tools.offline.JournalRepairCopier;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;

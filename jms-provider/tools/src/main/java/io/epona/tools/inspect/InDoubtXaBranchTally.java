@@ -1,0 +1,76 @@
+package io.epona.tools.inspect;
+
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tracks which XA branches are in doubt, and how much of the log they occupy. */
+final class InDoubtXaBranchTally {
+    private final Long2LongHashMap lengthByBranch = new Long2LongHashMap(0);
+    private final Map<Long, List<Long>> largeByBranch = new HashMap<>();
+    private final Map<String, Long> branchByXid = new HashMap<>();
+
+    /** @return whether the effect concerns a branch */
+    boolean add(JournalEffectDescription effect, int recordLength) {
+        switch (effect.type()) {
+            case "BranchSent", "BranchAcknowledged" -> add(effect.number("branch"), recordLength);
+            case "BranchPending" -> {
+                add(effect.number("branch"), recordLength);
+                largeByBranch
+                        .computeIfAbsent(effect.number("branch"), key -> new ArrayList<>())
+                        .add(effect.number("transaction"));
+            }
+            case "BranchPrepared" -> {
+                add(effect.number("branch"), recordLength);
+                branchByXid.put(effect.text("xid"), effect.number("branch"));
+            }
+            case "BranchCompleted" -> {
+                Long branch = branchByXid.remove(effect.text("xid"));
+                if (branch != null) {
+                    forget(branch);
+                }
+            }
+            default -> {
+                return effect.type().equals("BranchForgotten");
+            }
+        }
+        return true;
+    }
+
+    private void add(long branch, int recordLength) {
+        if (branchByXid.containsValue(branch)) {
+            // This is the first record of the copy that compaction wrote of the branch.
+            branchByXid.values().remove(branch);
+            forget(branch);
+        }
+        lengthByBranch.put(branch, lengthByBranch.get(branch) + recordLength);
+    }
+
+    private void forget(long branch) {
+        lengthByBranch.remove(branch);
+        largeByBranch.remove(branch);
+    }
+
+    /** The large transactions that belong to in-doubt branches. */
+    List<Long> inDoubtLarge() {
+        return branchByXid.values().stream()
+                .flatMap(branch -> largeByBranch.getOrDefault(branch, List.of()).stream())
+                .toList();
+    }
+
+    /** The number of branches that are prepared but not completed. */
+    int inDoubtCount() {
+        return branchByXid.size();
+    }
+
+    /** The bytes that in-doubt branches occupy in the log. */
+    long inDoubtLength() {
+        long length = 0;
+        for (long branch : branchByXid.values()) {
+            length += lengthByBranch.get(branch);
+        }
+        return length;
+    }
+}

@@ -1,0 +1,37 @@
+package io.epona.tools.inspect;
+
+import io.epona.broker.collections.DeadlineHeap;
+import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.Users;
+import io.epona.protocol.Durability;
+
+/** Creates the state into which tools recover a journal. They do not know the broker's configuration. */
+public final class OfflineBrokerState {
+    /** Longer than any configured retention, so that every transaction outcome in the log is recovered. */
+    private static final long OUTCOME_RETENTION_MS = Long.MAX_VALUE / 2;
+
+    private OfflineBrokerState() {}
+
+    /** An empty state with default settings, whose clock stands at 0. */
+    public static BrokerState empty() {
+        BrokerCoreSettings settings = new BrokerCoreSettings(
+                Limits.defaults(),
+                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                true,
+                Durability.FSYNC,
+                DestinationSettings.DEFAULT,
+                Users.none(),
+                new BrokerCoreSettings.XaSettings(
+                        BrokerCoreSettings.XaSettings.DEFAULT.timeoutMs(), OUTCOME_RETENTION_MS));
+        return BrokerState.empty(
+                settings,
+                new DestinationPolicyResolver(settings.destinations()),
+                new DeadlineHeap<>(),
+                queue -> {},
+                () -> 0);
+    }
+}

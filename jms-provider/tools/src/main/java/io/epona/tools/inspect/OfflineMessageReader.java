@@ -1,0 +1,134 @@
+package io.epona.tools.inspect;
+
+import io.epona.broker.effects.HistoryArchivedDecoder;
+import io.epona.broker.store.HistoryRunRecord;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.JournalSegment;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads individual messages by record position from a journal that another process may own. Keeps a bounded number of
+ * files open. Blocks while it reads. Not thread-safe.
+ */
+public final class OfflineMessageReader implements Closeable {
+    private static final int OPEN_LIMIT = 32;
+    private static final int TYPE_OFFSET = 8;
+    private static final int BODY = RawJournalSegmentReader.RECORD_HEADER_LENGTH;
+    private static final long RUN_CACHE_LENGTH = 16 * 1024 * 1024;
+
+    private final Path directory;
+    private final TreeMap<Long, JournalSegment> segments = new TreeMap<>();
+    private final Map<Long, RawJournalSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
+    private final NioBuffer buffer = new NioBuffer();
+    private final JournalMessageRecord stored = new JournalMessageRecord();
+    private final MessageExportDecoder reader = new MessageExportDecoder();
+    /** The messages of runs, by the run's position and their number. */
+    private final Map<Long, Map<Long, StoredMessage>> runs = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
+
+    private long cachedLength;
+
+    /** @param segments the journal's segments, as an inspection found them */
+    public OfflineMessageReader(Path directory, List<JournalSegment> segments) {
+        this.directory = directory;
+        segments.forEach(segment -> this.segments.put(segment.basePosition(), segment));
+    }
+
+    /**
+     * Reads the fields of a message.
+     *
+     * @param number selects the message if the record is a batch, or a run of retained messages
+     * @param position the position of its record, which is never reused
+     * @return the fields as {@link MessageExportDecoder} returns them; empty if the message fails its checksum; null if the
+     *     record no longer exists because the running broker has compacted its segment
+     */
+    public Map<String, Object> message(long number, long position) throws IOException {
+        if (runs.containsKey(position)) {
+            return decode(runs.get(position).get(number));
+        }
+        ByteBuffer record;
+        try {
+            RawJournalSegmentReader file = file(segments.floorEntry(position).getValue());
+            record = file.record(file.journalId(), position);
+            if (record == null) {
+                return salvage(file.unverifiedRecord(position), number);
+            }
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+        buffer.wrap(record);
+        int type = record.getShort(TYPE_OFFSET);
+        if (type == HistoryArchivedDecoder.TEMPLATE_ID) {
+            return decode(readRun(position).get(number));
+        }
+        return stored.wrap(type, buffer, BODY) && stored.seek(number) ? decode(stored.stored()) : null;
+    }
+
+    /** Returns an unharmed message of a damaged batch record, otherwise null. */
+    private Map<String, Object> salvage(ByteBuffer record, long number) {
+        if (record == null) {
+            return null;
+        }
+        buffer.wrap(record);
+        boolean isUnharmed = stored.wrapDamaged(buffer, BODY, buffer.capacity() - BODY) && stored.seek(number);
+        return isUnharmed ? decode(stored.stored()) : null;
+    }
+
+    /** The runs of different destinations are read alternately, so the latest ones are kept. */
+    private Map<Long, StoredMessage> readRun(long position) {
+        Map<Long, StoredMessage> messages = new HashMap<>();
+        HistoryRunRecord run = new HistoryRunRecord();
+        run.wrap(buffer, BODY);
+        while (run.next()) {
+            NioBuffer copy = new NioBuffer();
+            copy.wrap(run.message().bytes());
+            messages.put(
+                    run.number(),
+                    new StoredMessage(
+                            copy, 0, run.message().length(), run.message().checksum()));
+            cachedLength += run.message().length();
+        }
+        runs.put(position, messages);
+        while (cachedLength > RUN_CACHE_LENGTH && runs.size() > 1) {
+            runs.remove(runs.keySet().iterator().next()).values().forEach(each -> cachedLength -= each.length());
+        }
+        return messages;
+    }
+
+    /** Decodes a message that is in memory, with the same result as {@link #message}. */
+    public Map<String, Object> decode(StoredMessage message) {
+        return message.isIntact() ? reader.read(message.buffer(), message.offset(), message.length()) : Map.of();
+    }
+
+    private RawJournalSegmentReader file(JournalSegment segment) throws IOException {
+        RawJournalSegmentReader file = open.get(segment.basePosition());
+        if (file == null) {
+            if (open.size() == OPEN_LIMIT) {
+                Map.Entry<Long, RawJournalSegmentReader> eldest =
+                        open.entrySet().iterator().next();
+                open.remove(eldest.getKey());
+                eldest.getValue().close();
+            }
+            file = RawJournalSegmentReader.open(directory.resolve(segment.file()), segment.basePosition());
+            open.put(segment.basePosition(), file);
+        }
+        return file;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (RawJournalSegmentReader file : open.values()) {
+            file.close();
+        }
+    }
+}

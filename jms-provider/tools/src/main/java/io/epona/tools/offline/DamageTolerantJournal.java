@@ -1,0 +1,99 @@
+package io.epona.tools.offline;
+
+import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.ReadOnlyJournalInspector;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Opens a journal for inspection even if its segments do not form a valid log. Reads it in place if possible, otherwise
+ * through a staging directory that is deleted on close. Confined to one thread.
+ */
+public final class DamageTolerantJournal implements Closeable {
+    private final ReadOnlyJournalInspector inspection;
+    private final Path directory;
+    private final DamagedJournalAssembler staging;
+
+    private DamageTolerantJournal(
+            ReadOnlyJournalInspector inspection, Path directory, DamagedJournalAssembler staging) {
+        this.inspection = inspection;
+        this.directory = directory;
+        this.staging = staging;
+    }
+
+    /**
+     * Opens the journal.
+     *
+     * @param directory the directory of the segments, which is only read
+     * @param elsewhere the parent for a staging directory; null for the system's temporary directory
+     * @throws JournalOpenException if there is no journal, or it is unreadable even with staging
+     */
+    public static DamageTolerantJournal open(Path directory, Path elsewhere) throws IOException, JournalOpenException {
+        try {
+            return new DamageTolerantJournal(ReadOnlyJournalInspector.open(directory), directory, null);
+        } catch (JournalCorruptException e) {
+            return stage(directory, elsewhere);
+        }
+    }
+
+    private static DamageTolerantJournal stage(Path directory, Path elsewhere)
+            throws IOException, JournalOpenException {
+        String prefix = "epona-staging";
+        Path stagingDirectory =
+                elsewhere == null ? Files.createTempDirectory(prefix) : Files.createTempDirectory(elsewhere, prefix);
+        boolean isOpen = false;
+        try {
+            DamagedJournalAssembler staging = new DamagedJournalAssembler(directory, stagingDirectory);
+            staging.prepare();
+            ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(stagingDirectory);
+            isOpen = true;
+            return new DamageTolerantJournal(inspection, stagingDirectory, staging);
+        } finally {
+            if (!isOpen) {
+                delete(stagingDirectory);
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(directory);
+    }
+
+    public ReadOnlyJournalInspector inspection() {
+        return inspection;
+    }
+
+    /** The directory that the inspection reads. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** The damage to the segment files themselves, found before any record is read. */
+    public List<JournalDamagedRange> damages() {
+        return staging == null ? List.of() : staging.damages();
+    }
+
+    /** The file names of missing segments, which the inspection sees as empty. */
+    public Set<String> missing() {
+        return staging == null ? Set.of() : staging.missing();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (staging != null) {
+            delete(directory);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.epona.tools.offline;
+
+import io.epona.broker.effects.SubscriptionCreatedDecoder;
+import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalVisitor;
+import io.epona.protocol.Durability;
+import io.epona.tools.inspect.JournalContentSummary;
+import io.epona.tools.inspect.QueueContentSummary;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Appends the records it visits to a new journal, preserving type, version, body, timestamp, groups and order. If a
+ * queue's creation record is damaged, it is reconstructed from the queue's messages where possible.
+ */
+public final class JournalRepairCopier implements JournalVisitor, AutoCloseable {
+    private final JournalContentSummary content;
+    private final LongConsumer onPosition;
+    private final BlockingJournalWriter output;
+    private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
+    private final List<String> notes = new ArrayList<>();
+    private final Set<Long> leftOut = new HashSet<>();
+    private volatile long timestampMs;
+    private boolean isInGroup;
+    private long recordCount;
+
+    /**
+     * Creates the new journal.
+     *
+     * @param directory for its segments; must be empty or missing
+     * @param content the summary of the journal to copy
+     * @param onPosition receives the original position of each copied record
+     */
+    public JournalRepairCopier(Path directory, JournalContentSummary content, LongConsumer onPosition)
+            throws JournalOpenException {
+        this.content = content;
+        this.onPosition = onPosition;
+        JournalConfig config = JournalConfig.builder(directory)
+                .clock(() -> Instant.ofEpochMilli(timestampMs))
+                .build();
+        output = BlockingJournalWriter.openSyncedOnClose(config);
+        effects.open(output.journal());
+    }
+
+    /** Reconstructs the missing creation records of queues that have messages. Call before the first record. */
+    public void restoreNames() {
+        Set<Long> topics = new HashSet<>();
+        boolean hasNameless = false;
+        for (QueueContentSummary queue : content.queues()) {
+            if (queue.isNamed() && queue.isSubscription()) {
+                restoreTopic(queue, topics);
+            } else if (!queue.isNamed() && queue.name() != null && isFree(queue.name())) {
+                notes.add(
+                        "queue name was restored from its messages: number=" + queue.queue() + " name=" + queue.name());
+                effects.destinationCreated((int) queue.queue(), true, queue.name());
+                recordCount++;
+            } else if (!queue.isNamed() && queue.liveCount() > 0) {
+                notes.add("messages belong to an unknown queue or subscription: number=" + queue.queue() + " topic="
+                        + content.topicOf(queue) + " messages=" + queue.liveCount());
+                hasNameless = true;
+            }
+        }
+        if (hasNameless) {
+            reserveNumbers();
+        }
+    }
+
+    private boolean isFree(String queueName) {
+        return content.queues().stream()
+                .noneMatch(queue -> queue.isNamed()
+                        && !queue.isSubscription()
+                        && queue.name().equals(queueName));
+    }
+
+    private void restoreTopic(QueueContentSummary subscription, Set<Long> restored) {
+        long topic = subscription.topic();
+        if (content.isTopicNamed(topic) || restored.contains(topic)) {
+            return;
+        }
+        String name = subscription.topicOfMessages();
+        if (name == null) {
+            notes.add("subscription is omitted because its topic is unknown: " + content.nameOf(subscription.queue()));
+            leftOut.add(subscription.queue());
+        } else {
+            notes.add("topic name was restored from a subscription's messages: number=" + topic + " name=" + name);
+            effects.destinationCreated((int) topic, false, name);
+            recordCount++;
+            restored.add(topic);
+        }
+    }
+
+    /** Prevents the number of an unknown queue from being assigned to a new one. */
+    private void reserveNumbers() {
+        long last = content.queues().stream()
+                .mapToLong(QueueContentSummary::queue)
+                .max()
+                .orElse(0);
+        effects.numbersGiven(0, (int) last);
+        recordCount++;
+    }
+
+    /** One line for each problem that was repaired or could not be repaired. */
+    public List<String> notes() {
+        return notes;
+    }
+
+    /** The number of records appended. */
+    public long recordCount() {
+        return recordCount;
+    }
+
+    @Override
+    public void onRecord(JournalRecordView view) {
+        // The copy has other positions, and starts at 0.
+        if (view.type() == ExpectedJournalStart.TYPE
+                || view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
+            return;
+        }
+        if (!isInGroup && view.timestampMs() != timestampMs) {
+            output.flush();
+            timestampMs = view.timestampMs();
+        }
+        Journal journal = output.journal();
+        MutableDirectBuffer buffer = journal.claim(view.type(), view.version(), view.length());
+        buffer.putBytes(journal.claimOffset(), view.buffer(), view.offset(), view.length());
+        journal.commit(view.endsGroup());
+        recordCount++;
+        isInGroup = !view.endsGroup();
+        if (!isInGroup && output.isSyncDue()) {
+            sync();
+        }
+        onPosition.accept(view.position());
+    }
+
+    private boolean isLeftOut(JournalRecordView view) {
+        // Such a record is always its own group, so omitting it leaves no group open.
+        return view.endsGroup()
+                && !leftOut.isEmpty()
+                && leftOut.contains(new SubscriptionCreatedDecoder()
+                        .wrapAndApplyHeader(
+                                view.buffer(), view.offset(), new io.epona.broker.effects.MessageHeaderDecoder())
+                        .queue());
+    }
+
+    private void sync() {
+        try {
+            output.sync();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write the copy", e);
+        }
+    }
+
+    @Override
+    public void onBatch(JournalRecordView view, long syncedPosition) {
+        // The copy has its own batches.
+    }
+
+    @Override
+    public void onDamage(JournalDamagedRange damage) {
+        // Damaged records are omitted.
+    }
+
+    @Override
+    public void onLost(JournalRecordView view, boolean isIntact) {
+        // The records of an incomplete group are omitted.
+    }
+
+    /** Syncs and closes the copy. */
+    @Override
+    public void close() {
+        output.close();
+    }
+}

@@ -1,0 +1,263 @@
+package io.epona.tools.offline;
+
+import io.epona.broker.queue.QueueEntryDeadlines;
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.store.HistoryRecordEncoder;
+import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.RequeueRecordEncoder;
+import io.epona.broker.store.RequeuedMessages;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalOpenException;
+import io.epona.protocol.BranchXid;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.IntHashSet;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import io.epona.tools.inspect.OfflineBrokerState;
+import io.epona.tools.transfer.DefinitionsPlan;
+import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.ImportedMessage;
+import io.epona.tools.transfer.InvalidImportException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Appends an export to the journal of a stopped broker: first {@link #begin}, then the messages, then {@link #finish}.
+ * A message keeps its number, which is its arrival time, unless the journal has a higher one. Holds the journal's lock
+ * until it is closed, and blocks on the disk. Not thread-safe.
+ */
+public final class OfflineMessageImporter implements AutoCloseable {
+    private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
+    /** 2000-01-01. Lower numbers are not times: earlier imports counted from 1. */
+    private static final long MIN_ARRIVAL_US = 946_684_800_000_000L;
+    /** A number that is further ahead would date all later messages of the broker in the future. */
+    private static final long MAX_CLOCK_SKEW_US = TimeUnit.DAYS.toMicros(1);
+    /**
+     * A requeue record with the due time 0 keeps the sender's delay, so "at once" is written as a time in the past: the first
+     * one without a meaning of its own.
+     */
+    private static final long PAST_MS = QueueEntryDeadlines.DEAD_LETTER_DUE_MS + 1;
+
+    private final BrokerState state = OfflineBrokerState.empty();
+    private final JournalEffectWriter effects = state.effects();
+    private final ImportedDefinitionsWriter definitions = new ImportedDefinitionsWriter(state);
+    private final ImportedXaBranchWriter branches = new ImportedXaBranchWriter(state, definitions);
+    private final IntArrayList queues = new IntArrayList();
+    /** The queues that have received the previous message, under its number. */
+    private final IntHashSet previousQueues = new IntHashSet();
+
+    private final BlockingJournalWriter output;
+    private final long nowMs;
+    private final boolean isNew;
+    private ExportedBrokerState exported = new ExportedBrokerState();
+    private ImportedMessage previous;
+    private long previousNumber;
+    private long unknownCount;
+    private long renumberedCount;
+    private long appendedCount;
+    private long durableCount;
+
+    private OfflineMessageImporter(Path directory, long nowMs) throws JournalOpenException {
+        this.nowMs = nowMs;
+        BrokerRecovery recovery = new BrokerRecovery(state);
+        output = BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> {
+            try {
+                recovery.onRecord(view);
+            } catch (IllegalStateException | IndexOutOfBoundsException e) {
+                unknownCount++;
+            }
+        });
+        recovery.unknownQueues().forEach(queue -> state.destinations().resumeAfter(queue.number()));
+        state.publisher().resumeAfter(state.history().lastRecovered());
+        isNew = state.publisher().lastNumber() == 0 && state.destinations().lastNumber() == 0;
+        effects.open(output.journal());
+    }
+
+    /**
+     * Opens and reads a journal, or creates one.
+     *
+     * @param directory the directory of the segments
+     * @param nowMs the arrival time of messages that have none
+     * @throws io.epona.journal.JournalLockedException if a broker or another tool holds the lock
+     * @throws JournalOpenException if the journal cannot be opened
+     * @throws IllegalStateException if a newer version wrote it
+     */
+    public static OfflineMessageImporter open(Path directory, long nowMs) throws JournalOpenException {
+        OfflineMessageImporter opened = new OfflineMessageImporter(directory, nowMs);
+        if (opened.unknownCount > 0) {
+            opened.close();
+            throw new IllegalStateException("journal was written by a newer version: directory=" + directory
+                    + " unknownRecords=" + opened.unknownCount);
+        }
+        return opened;
+    }
+
+    /**
+     * Describes what prevents the import. Writes nothing.
+     *
+     * @param firstNumber the number of the first message in the export, 0 if it has none
+     */
+    public List<String> conflicts(ExportedBrokerState source, long firstNumber) {
+        List<String> conflicts = new ArrayList<>();
+        definitions.plan(source).steps(DefinitionsPlan.Action.CONFLICT).forEach(step -> conflicts.add(step.describe()));
+        for (BranchXid xid : source.branches().keySet()) {
+            if (branches.isKnown(xid)) {
+                conflicts.add("xid=" + xid + " (the journal has this branch, or its outcome)");
+            }
+        }
+        // The progress is a message number, which is meaningless among renumbered messages or another history.
+        for (ExportedBrokerState.CatchUp catchUp : source.catchUps()) {
+            if (catchUp.subscription().find(state.destinations()) != null
+                    || state.publisher().lastNumber() >= Math.min(firstNumber, catchUp.number()) && !isNew) {
+                conflicts.add(
+                        "subscription=" + catchUp.subscription().subscription().name()
+                                + " (it is reading history, which only a new journal can continue)");
+            }
+        }
+        return conflicts;
+    }
+
+    /** Creates the destinations and subscriptions, which must have no {@link #conflicts}. */
+    public void begin(ExportedBrokerState source) throws InvalidImportException {
+        exported = source;
+        if (isNew || !source.definitions().isEmpty()) {
+            effects.format().activate(EffectsSchemaVersions.SUPPORTED, effects);
+        }
+        definitions.writeDestinations(source);
+        branches.begin(source);
+    }
+
+    /**
+     * Adds a message, which is durable once {@link #durableCount} includes it. Creates its queue or subscriptions if
+     * they are missing.
+     *
+     * @return false if it was skipped because it is a topic message without subscriptions
+     * @throws InvalidImportException if a subscription of that name belongs to another topic
+     * @throws JournalFailedException if the journal has failed
+     */
+    public boolean add(ImportedMessage message) throws InvalidImportException, IOException {
+        if (message.headers().isCompressed()) {
+            effects.format().activate(EffectsSchemaVersions.COMPRESSION, effects);
+        }
+        if (message.branch() != null) {
+            state.numbers().advanceTo(nowMs);
+            branches.addSent(message);
+        } else if (message.targets().isEmpty() && !message.history().isConsumed()) {
+            return false;
+        } else {
+            append(message);
+        }
+        appendedCount++;
+        if (output.isSyncDue()) {
+            sync();
+        }
+        return true;
+    }
+
+    private void append(ImportedMessage message) throws InvalidImportException {
+        queues.clear();
+        for (ImportedMessage.Target target : message.targets()) {
+            queues.addInt(definitions.queueNumber(message.destination(), target.subscription()));
+        }
+        StoredMessage stored = new StoredMessage(message.headers().buffer(), 0, message.encoded().length);
+        long sourceNumber = message.history().number();
+        if (message.isCopyOf(previous) && queues.stream().noneMatch(previousQueues::contains)) {
+            appendCopy(message, stored);
+        } else {
+            previous = message;
+            previousNumber = nextNumber(sourceNumber);
+            previousQueues.clear();
+            appendOriginal(message, stored);
+        }
+        previousQueues.addAll(queues);
+        branches.onNumbered(sourceNumber, previousNumber);
+    }
+
+    /** Numbers ascend through the journal, which replay and search rely on. */
+    private long nextNumber(long sourceNumber) {
+        long nowUs = TimeUnit.MILLISECONDS.toMicros(nowMs);
+        boolean isTime = sourceNumber >= MIN_ARRIVAL_US && sourceNumber <= nowUs + MAX_CLOCK_SKEW_US;
+        state.publisher().resumeAfter(isTime ? sourceNumber - 1 : nowUs);
+        long number = state.publisher().takeNumber();
+        renumberedCount += sourceNumber != 0 && number != sourceNumber ? 1 : 0;
+        return number;
+    }
+
+    /** Writes one record group, so that a crash cannot separate a message from its delivery counts and due times. */
+    private void appendOriginal(ImportedMessage message, StoredMessage stored) {
+        long rescheduledMs = message.history().rescheduledMs();
+        if (rescheduledMs != ImportedMessage.AS_SENT && effects.format().allows(HistoryRecordEncoder.VERSION)) {
+            new HistoryRecordEncoder(effects)
+                    .rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs}, false);
+        }
+        List<Integer> requeued = IntStream.range(0, queues.size())
+                .filter(i -> !message.targets().get(i).isAsSent())
+                .boxed()
+                .toList();
+        effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored, requeued.isEmpty());
+        for (int i = 0; i < requeued.size(); i++) {
+            ImportedMessage.Target target = message.targets().get(requeued.get(i));
+            long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
+            RequeuedMessages entry = new RequeuedMessages();
+            entry.add(previousNumber, target.deliveryCount(), dueMs);
+            new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry, i == requeued.size() - 1);
+        }
+    }
+
+    /** Adds another version of the previous message to further subscriptions, as a seek does. */
+    private void appendCopy(ImportedMessage message, StoredMessage stored) {
+        IntArrayList deliveryCounts = new IntArrayList();
+        LongArrayList duesMs = new LongArrayList();
+        for (ImportedMessage.Target target : message.targets()) {
+            deliveryCounts.addInt(target.deliveryCount());
+            duesMs.addLong(
+                    target.dueMs() == ImportedMessage.AS_SENT
+                            ? message.headers().dueMs()
+                            : target.dueMs());
+        }
+        effects.messageRelocated(previousNumber, false, queues, deliveryCounts, duesMs, stored);
+    }
+
+    /** Writes what follows the messages: schedules, XA branches, and the progress of subscriptions and clients. */
+    public void finish() {
+        state.numbers().advanceTo(nowMs);
+        definitions.writeSchedules(exported, nowMs);
+        branches.finish(exported);
+        definitions.writeProgress(exported);
+        // A replay's progress is a message number, and the clients of another broker do not resume at this one.
+        if (isNew) {
+            definitions.writeClients(exported);
+        }
+    }
+
+    /** Waits until all added messages are durable. */
+    public void sync() throws IOException {
+        output.sync();
+        durableCount = appendedCount;
+    }
+
+    /** How many of the messages that were added are durable. */
+    public long durableCount() {
+        return durableCount;
+    }
+
+    /** How many messages could not keep their number, and so their arrival time. */
+    public long renumberedCount() {
+        return renumberedCount;
+    }
+
+    /** Syncs the added messages and releases the journal. */
+    @Override
+    public void close() {
+        output.close();
+        durableCount = appendedCount;
+    }
+}

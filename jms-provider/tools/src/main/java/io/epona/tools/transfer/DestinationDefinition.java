@@ -1,0 +1,55 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.destination.DeadLetterRoutes;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationProperties;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * A queue or topic with its own properties.
+ *
+ * @param properties a null value stands for a property that is not set
+ */
+public record DestinationDefinition(DestinationUri uri, SortedMap<String, String> properties)
+        implements BrokerDefinition {
+    static DestinationDefinition of(ImportedFields fields) throws InvalidImportException {
+        DestinationUri uri = fields.permanentDestination("destination");
+        SortedMap<String, String> properties = fields.texts("properties");
+        try {
+            // As the broker stores them: without units.
+            properties.putAll(DestinationProperties.NONE.with(properties).values());
+            for (String key : List.of("deadLetterQueue", "expiryQueue")) {
+                if (properties.get(key) != null && !properties.get(key).isEmpty()) {
+                    DeadLetterRoutes.checkName(DeliveryPolicy.queueOf(properties.get(key), uri.name()));
+                }
+            }
+        } catch (IllegalArgumentException | RequestRejectedException e) {
+            throw new InvalidImportException(e.getMessage());
+        }
+        return new DestinationDefinition(uri, properties);
+    }
+
+    @Override
+    public String kind() {
+        return "destination";
+    }
+
+    @Override
+    public String describe() {
+        return "destination=" + uri;
+    }
+
+    @Override
+    public Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("destination", uri.toString());
+        if (!properties.isEmpty()) {
+            fields.put("properties", properties);
+        }
+        return fields;
+    }
+}

@@ -1,0 +1,180 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.catchup.SubscriptionCatchUpProgress;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.store.ConnectionId;
+import io.epona.broker.transaction.XaOutcomeTable;
+import io.epona.protocol.BranchXid;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Everything in an export but the messages: definitions, XA branches, and the progress of clients and of the broker. */
+public final class ExportedBrokerState {
+    /** The field that gives the kind of an entry. Messages do not have it. */
+    public static final String RECORD = "record";
+
+    private final BrokerDefinitions definitions;
+    private final Map<BranchXid, ExportedXaBranch> branches = new LinkedHashMap<>();
+    private final List<ExportedXaOutcome> outcomes = new ArrayList<>();
+    private final Map<String, Long> firedUntilMs = new TreeMap<>();
+    private final List<CatchUp> catchUps = new ArrayList<>();
+    private final List<ExportedProducer> producers = new ArrayList<>();
+    private final List<AttachedConsumer> consumers = new ArrayList<>();
+
+    /** How far a subscription has read its topic's history, as a message number. */
+    public record CatchUp(QueueReference subscription, SubscriptionCatchUpProgress progress, long number) {}
+
+    /** A connection that may have unacknowledged messages of a queue, and may resume. */
+    public record AttachedConsumer(ConnectionId connection, QueueReference queue) {}
+
+    /** Creates an empty state. */
+    public ExportedBrokerState() {
+        definitions = new BrokerDefinitions();
+    }
+
+    /** Takes what belongs to the selected destinations from a recovered broker, except for XA and clients. */
+    ExportedBrokerState(BrokerState state, Predicate<DestinationUri> isSelected) {
+        definitions = BrokerDefinitions.of(state, isSelected);
+        for (String name : definitions.schedules().keySet()) {
+            long number = state.schedules().find(name).number();
+            firedUntilMs.put(name, state.producers().lastSequence(number));
+        }
+        for (SubscriptionKey key : definitions.subscriptions().keySet()) {
+            MessageQueue queue = state.destinations().subscription(key).queue();
+            for (SubscriptionCatchUpProgress progress : SubscriptionCatchUpProgress.values()) {
+                long number = state.producers().lastSequence(progress.producerOf(queue));
+                if (number != 0) {
+                    catchUps.add(new CatchUp(QueueReference.of(queue), progress, number));
+                }
+            }
+        }
+    }
+
+    /** Adds what lets clients and transaction managers resume. It belongs to no single destination. */
+    void addClients(BrokerState state) {
+        for (XaOutcomeTable.XaOutcomeEntry entry : state.branches().outcomes().recorded()) {
+            outcomes.add(new ExportedXaOutcome(entry.xid(), entry.outcome(), entry.completedMs()));
+        }
+        state.history().archive().all().forEach(state.history().gaps()::noteTruncation);
+        Set<Long> ids = new TreeSet<>(state.producers().producerIds());
+        // These are exported by name, because an import assigns new numbers.
+        state.schedules().all().forEach(schedule -> ids.remove(schedule.number()));
+        ids.removeIf(SubscriptionCatchUpProgress::isProducer);
+        for (long id : ids) {
+            producers.add(new ExportedProducer(
+                    id, state.producers().lastSequence(id), state.producers().rejections(id)));
+        }
+        for (MessageQueue queue : state.destinations().durableQueues()) {
+            for (Object holder : queue.awaitedHolders().all()) {
+                consumers.add(new AttachedConsumer((ConnectionId) holder, QueueReference.of(queue)));
+            }
+        }
+    }
+
+    /** Validates and adds an entry. */
+    public void add(String record, ImportedFields fields) throws InvalidImportException {
+        switch (record) {
+            case "destination", "subscription", "schedule" -> definitions.add(record, fields);
+            case "branch" -> {
+                ExportedXaBranch branch = ExportedXaBranch.of(fields);
+                if (branches.put(branch.xid(), branch) != null) {
+                    throw new InvalidImportException("branch is defined twice: xid=" + branch.xid());
+                }
+            }
+            case "outcome" -> outcomes.add(ExportedXaOutcome.of(fields));
+            case "scheduleProgress" -> firedUntilMs.put(fields.name("name"), fields.number("firedUntil", 0));
+            case "catchUp" ->
+                catchUps.add(new CatchUp(QueueReference.of(fields), progress(fields), fields.number("number", 0)));
+            case "producer" -> producers.add(ExportedProducer.of(fields));
+            case "consumer" -> consumers.add(new AttachedConsumer(fields.connectionId(), QueueReference.of(fields)));
+            default -> throw new InvalidImportException("record is unknown to this version: record=" + record);
+        }
+    }
+
+    private static SubscriptionCatchUpProgress progress(ImportedFields fields) throws InvalidImportException {
+        String name = fields.requiredText("progress");
+        try {
+            return SubscriptionCatchUpProgress.valueOf(name);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidImportException("progress is unknown: progress=" + name);
+        }
+    }
+
+    /** The entries of the definitions, which precede the messages. */
+    public List<Map<String, Object>> definitionEntries() {
+        List<Map<String, Object>> entries = new ArrayList<>();
+        for (String kind : BrokerDefinitions.KINDS) {
+            definitions.ofKind(kind).forEach(definition -> entries.add(entry(kind, definition.fields())));
+        }
+        return entries;
+    }
+
+    /** All other entries, which follow the messages. */
+    public List<Map<String, Object>> progressEntries() {
+        List<Map<String, Object>> entries = new ArrayList<>();
+        branches.values().forEach(branch -> entries.add(entry("branch", branch.fields())));
+        outcomes.forEach(outcome -> entries.add(entry("outcome", outcome.fields())));
+        firedUntilMs.forEach((name, untilMs) -> {
+            Map<String, Object> entry = entry("scheduleProgress", Map.of("name", name));
+            entry.put("firedUntil", untilMs);
+            entries.add(entry);
+        });
+        for (CatchUp catchUp : catchUps) {
+            Map<String, Object> entry = entry("catchUp", catchUp.subscription().fields());
+            entry.put("progress", catchUp.progress().name());
+            entry.put("number", catchUp.number());
+            entries.add(entry);
+        }
+        producers.forEach(producer -> entries.add(entry("producer", producer.fields())));
+        for (AttachedConsumer consumer : consumers) {
+            Map<String, Object> entry = entry("consumer", consumer.queue().fields());
+            entry.put("connection", consumer.connection().toString());
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    private static Map<String, Object> entry(String record, Map<String, Object> fields) {
+        Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put(RECORD, record);
+        entry.putAll(fields);
+        return entry;
+    }
+
+    public BrokerDefinitions definitions() {
+        return definitions;
+    }
+
+    public Map<BranchXid, ExportedXaBranch> branches() {
+        return branches;
+    }
+
+    public List<ExportedXaOutcome> outcomes() {
+        return outcomes;
+    }
+
+    /** By schedule, the time up to which it has sent its messages. */
+    public Map<String, Long> firedUntilMs() {
+        return firedUntilMs;
+    }
+
+    public List<CatchUp> catchUps() {
+        return catchUps;
+    }
+
+    public List<ExportedProducer> producers() {
+        return producers;
+    }
+
+    public List<AttachedConsumer> consumers() {
+        return consumers;
+    }
+}

@@ -1,0 +1,69 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.store.XaBranchRecordEncoder.BranchOrigin;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.Protocol;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A prepared XA branch. The messages that it sent are separate entries of the export.
+ *
+ * @param producers the ids of the sessions that worked in it
+ * @param consumed the numbers of the messages that it has locked
+ */
+public record ExportedXaBranch(
+        BranchXid xid,
+        BranchOrigin origin,
+        long preparedMs,
+        List<Long> producers,
+        Map<QueueReference, List<Long>> consumed) {
+    static ExportedXaBranch of(XaBranch branch) {
+        Map<QueueReference, List<Long>> consumed = new LinkedHashMap<>();
+        branch.work()
+                .consumed()
+                .forEach((queue, messages) ->
+                        consumed.put(QueueReference.of(queue), List.copyOf(messages.durableNumbers())));
+        return new ExportedXaBranch(
+                branch.xid(), branch.origin(), branch.preparedMs(), List.copyOf(branch.producers()), consumed);
+    }
+
+    static ExportedXaBranch of(ImportedFields fields) throws InvalidImportException {
+        List<Long> producers = new ArrayList<>();
+        for (String id : fields.list("producers", String.class)) {
+            producers.add(ImportedFields.parseId("producers", id));
+        }
+        if (producers.size() > Protocol.MAX_GROUP_COUNT) {
+            throw new InvalidImportException("list is too long: field=producers limit=" + Protocol.MAX_GROUP_COUNT);
+        }
+        Map<QueueReference, List<Long>> consumed = new LinkedHashMap<>();
+        for (ImportedFields queue : fields.objects("consumed")) {
+            consumed.put(QueueReference.of(queue), queue.list("numbers", Long.class));
+        }
+        BranchOrigin origin = new BranchOrigin(fields.connectionId(), fields.clientId(), fields.number("started", 0));
+        return new ExportedXaBranch(fields.xid("xid"), origin, fields.number("prepared", 0), producers, consumed);
+    }
+
+    Map<String, Object> fields() {
+        List<Object> queues = new ArrayList<>();
+        consumed.forEach((queue, numbers) -> {
+            Map<String, Object> locked = queue.fields();
+            locked.put("numbers", numbers);
+            queues.add(locked);
+        });
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("xid", xid.toString());
+        fields.put("clientId", origin.clientId());
+        fields.put("connection", origin.connection().toString());
+        fields.put("started", origin.startedMs());
+        fields.put("prepared", preparedMs);
+        fields.put(
+                "producers", producers.stream().map(HexFormat.of()::toHexDigits).toList());
+        fields.put("consumed", queues);
+        return fields;
+    }
+}

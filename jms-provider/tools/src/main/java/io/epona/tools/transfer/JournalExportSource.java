@@ -1,0 +1,122 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessagesRemovedDecoder;
+import io.epona.broker.effects.SubscriptionCreatedDecoder;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.store.HistoryArchiveRecordEncoder;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.journal.JournalRecordView;
+import io.epona.tools.inspect.OfflineBrokerState;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * What a broker would recover from a journal, for an export. It runs the broker's own recovery on the records that it is
+ * given, so an export cannot disagree with a restart. Records that cannot be applied are counted and skipped.
+ */
+public final class JournalExportSource {
+    private final BrokerState state = OfflineBrokerState.empty();
+    private final BrokerRecovery recovery = new BrokerRecovery(state);
+    /** The creation records of subscriptions, for those that recovery skips because their topic's record is lost. */
+    private final Map<Integer, DurableSubscriptionDefinition> subscriptions = new HashMap<>();
+
+    private long unknownCount;
+    private boolean hasRemovals;
+
+    /** Applies the next record of the log. */
+    public void onRecord(JournalRecordView view) {
+        try {
+            recovery.onRecord(view);
+        } catch (IllegalStateException | IndexOutOfBoundsException e) {
+            unknownCount++;
+            return;
+        }
+        hasRemovals |= view.type() == MessagesRemovedDecoder.TEMPLATE_ID;
+        if (view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID) {
+            note(new SubscriptionCreatedDecoder()
+                    .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
+        }
+    }
+
+    private void note(SubscriptionCreatedDecoder effect) {
+        SubscriptionKey key = new SubscriptionKey(effect.clientId(), effect.name());
+        subscriptions.put(
+                (int) effect.queue(),
+                new DurableSubscriptionDefinition(
+                        key, null, effect.selector(), effect.shared() == 1, effect.noLocal() == 1));
+    }
+
+    /** Called after the last record. */
+    public void finish(long nowMs) {
+        recovery.finish(nowMs);
+    }
+
+    /** The number of records that were skipped, because a newer version wrote them. */
+    public long unknownCount() {
+        return unknownCount;
+    }
+
+    /** Whether the log may retain consumed messages without recording for which destinations. */
+    public boolean mayHaveUnknownRetention() {
+        return hasRemovals && !state.effects().format().allows(HistoryArchiveRecordEncoder.VERSION);
+    }
+
+    /** The queues and subscriptions that have messages, but whose creation record is lost. */
+    public List<MessageQueue> unnamedQueues() {
+        return recovery.unknownQueues().stream()
+                .filter(queue -> queue.messageCount() > 0)
+                .toList();
+    }
+
+    /** All but the messages and the prepared branches of the selected destinations. */
+    public ExportedBrokerState exportedState(Predicate<DestinationUri> isSelected, boolean withClients) {
+        ExportedBrokerState exported = new ExportedBrokerState(state, isSelected);
+        if (withClients) {
+            exported.addClients(state);
+        }
+        return exported;
+    }
+
+    /** The prepared branches, oldest first. */
+    public List<PreparedBranchExport> branches() {
+        return state.branches().all().stream()
+                .sorted(Comparator.comparingLong(XaBranch::number))
+                .map(PreparedBranchExport::new)
+                .toList();
+    }
+
+    BrokerState state() {
+        return state;
+    }
+
+    /**
+     * The subscription that a queue belongs to; null if it is a plain queue, or its creation record is lost.
+     *
+     * @param sentTo the destination of one of its messages, which stands in for a lost topic
+     */
+    DurableSubscriptionDefinition subscriptionOf(MessageQueue queue, DestinationUri sentTo) {
+        DurableSubscriptionDefinition known = subscriptions.get(queue.number());
+        return known == null
+                ? null
+                : new DurableSubscriptionDefinition(
+                        known.key(),
+                        destinationOf(queue, sentTo),
+                        known.selector(),
+                        known.isShared(),
+                        known.isNoLocal());
+    }
+
+    /** The queue's name or the subscription's topic; {@code sentTo} if that is lost. */
+    DestinationUri destinationOf(MessageQueue queue, DestinationUri sentTo) {
+        return state.destinations().queueByNumber(queue.number()) == queue
+                ? QueueReference.of(queue).destination()
+                : sentTo;
+    }
+}

@@ -1,0 +1,244 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Durability;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.text.Utf8;
+import io.epona.protocol.wire.BodyKind;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.MessageEncoder;
+import io.epona.protocol.wire.MessageFlagsEncoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Encodes messages from the fields of the export format. Not thread-safe. */
+public final class MessageImportEncoder {
+    private static final int SHORT_LIMIT = 65_534;
+    private static final int MAX_PRIORITY = 9;
+    private static final int DEFAULT_PRIORITY = 4;
+    private static final int MAX_DELIVERY_COUNT = 65_535;
+    /** A dead letter, a replayed or a quarantined message is longer than the one that was sent. */
+    private static final int MAX_STORED_LENGTH = Protocol.MAX_MESSAGE_LENGTH + 32 * 1024;
+
+    private static final Pattern UNKNOWN_KIND = Pattern.compile("[0-9]{1,3}");
+    private static final byte[] NOTHING = {};
+
+    private final Set<String> unknown = new TreeSet<>();
+
+    /**
+     * Encodes a message.
+     *
+     * @param line strings, longs, booleans, lists, and maps of these; fractional numbers are strings
+     * @throws InvalidImportException if the fields do not form a valid message
+     */
+    public ImportedMessage write(Map<String, Object> line) throws InvalidImportException {
+        ImportedFields fields = new ImportedFields(line);
+        DestinationUri destination = fields.destination("destination");
+        ImportedMessage.History history = new ImportedMessage.History(
+                fields.number("number", 0), fields.bool("consumed", false), time(fields, "rescheduled"));
+        boolean isLarge = fields.bool("large", false);
+        ImportedMessage.SendingBranch branch =
+                fields.has("branch") ? new ImportedMessage.SendingBranch(fields.xid("branch"), isLarge) : null;
+        List<ImportedMessage.Target> targets = targets(fields, destination);
+        byte[] encoded = encode(fields, destination);
+        unknown.addAll(fields.unknown());
+        boolean isQueued = branch == null && !history.isConsumed();
+        return new ImportedMessage(destination, isQueued ? targets : List.of(), history, branch, encoded);
+    }
+
+    /** The names of all unrecognized fields seen so far. */
+    public Set<String> unknownFields() {
+        return unknown;
+    }
+
+    private static List<ImportedMessage.Target> targets(ImportedFields fields, DestinationUri destination)
+            throws InvalidImportException {
+        List<ImportedMessage.Target> targets = new ArrayList<>();
+        Set<SubscriptionKey> keys = new HashSet<>();
+        // Version 1 tolerates subscriptions on a queue's message.
+        DestinationUri ownTopic = DestinationUri.topic(destination.name());
+        for (ImportedFields each : fields.objects("subscriptions")) {
+            DestinationUri topic = each.has("topic") ? each.destination("topic") : ownTopic;
+            DurableSubscriptionDefinition subscription = DurableSubscriptionDefinition.of(each, topic);
+            if (!keys.add(subscription.key())) {
+                throw new InvalidImportException("subscription is listed twice: " + subscription.describe());
+            }
+            targets.add(target(each, subscription));
+        }
+        ImportedMessage.Target queue = target(fields, null);
+        return destination.isQueue() ? List.of(queue) : targets;
+    }
+
+    private static ImportedMessage.Target target(ImportedFields fields, DurableSubscriptionDefinition subscription)
+            throws InvalidImportException {
+        return new ImportedMessage.Target(
+                subscription, fields.number("deliveryCount", 0, MAX_DELIVERY_COUNT), time(fields, "dueTime"));
+    }
+
+    private static long time(ImportedFields fields, String name) throws InvalidImportException {
+        return fields.has(name) ? Math.max(0, fields.number(name, 0)) : ImportedMessage.AS_SENT;
+    }
+
+    private static byte[] encode(ImportedFields fields, DestinationUri destination) throws InvalidImportException {
+        DestinationUri sentTo = fields.has("jmsDestination") ? fields.destination("jmsDestination") : destination;
+        DestinationUri replyTo = fields.has("replyTo") ? fields.anyDestination("replyTo") : null;
+        byte[][] texts = {
+            shortText("destination", sentTo.name()),
+            shortText("messageId", fields.text("messageId")),
+            correlationId(fields),
+            shortText("type", fields.text("type")),
+            shortText("replyTo", replyTo == null ? null : replyTo.name())
+        };
+        byte[] properties = properties(fields);
+        String kindName = fields.requiredText("bodyKind");
+        BodyKind kind = kind(kindName);
+        byte[] body = body(fields, kind);
+        byte[] bytes = new byte[length(texts, properties, body)];
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(bytes);
+        MessageEncoder encoder = new MessageEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        encoder.flags()
+                .clear()
+                .persistent(fields.bool("persistent", true))
+                .hasMessageId(fields.has("messageId"))
+                .hasCorrelationId(fields.has("correlationId") || fields.has("correlationIdBytes"))
+                .correlationIdIsBytes(fields.has("correlationIdBytes"))
+                .hasType(fields.has("type"))
+                .hasBody(body != null)
+                .hasTimestamp(fields.has("timestamp"))
+                .delayed(fields.bool("delayed", false));
+        setPropertyFlags(encoder.flags(), fields.map("properties"));
+        encoder.priority((short) fields.number("priority", DEFAULT_PRIORITY, MAX_PRIORITY))
+                .bodyKind(kind)
+                .destinationKind(kindOf(sentTo))
+                .replyToKind(kindOf(replyTo))
+                .timestampMs(fields.number("timestamp", 0))
+                .expirationMs(fields.number("expiration", 0))
+                .deliveryTimeMs(fields.number("deliveryTime", 0));
+        if (kind == BodyKind.NULL_VAL) {
+            buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte)
+                    Integer.parseInt(kindName));
+        }
+        encoder.putDestination(texts[0], 0, texts[0].length)
+                .putMessageId(texts[1], 0, texts[1].length)
+                .putCorrelationId(texts[2], 0, texts[2].length)
+                .putJmsType(texts[3], 0, texts[3].length)
+                .putReplyTo(texts[4], 0, texts[4].length)
+                .putProperties(properties, 0, properties.length)
+                .putBody(body == null ? NOTHING : body, 0, body == null ? 0 : body.length);
+        return fields.bool("compressed", false) ? compress(bytes, fields.has("bodyBase64")) : bytes;
+    }
+
+    /** @param isRaw whether the body is in its stored form, so that only the flag is missing */
+    private static byte[] compress(byte[] message, boolean isRaw) throws InvalidImportException {
+        if (!isRaw) {
+            return Objects.requireNonNullElse(MessageCompression.compress(message, 0, message.length), message);
+        }
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(message);
+        new MessageEncoder().wrap(buffer, Protocol.HEADER_LENGTH).flags().compressed(true);
+        if (!MessageCompression.hasValidLength(buffer, 0, message.length)) {
+            throw new InvalidImportException("compressed body declares an invalid length: field=bodyBase64 limit="
+                    + Protocol.MAX_MESSAGE_LENGTH);
+        }
+        return message;
+    }
+
+    /** The broker reads these flags instead of the properties. */
+    private static void setPropertyFlags(MessageFlagsEncoder flags, Map<?, ?> properties) {
+        if (properties != null) {
+            Object label = properties.get(Durability.PROPERTY) instanceof Map<?, ?> value ? value.get("string") : null;
+            Durability level = Durability.named(String.valueOf(label)).orElse(null);
+            flags.grouped(properties.containsKey("JMSXGroupID"))
+                    .asksForMemory(level == Durability.MEMORY)
+                    .asksForOs(level == Durability.OS)
+                    .asksForFsync(level == Durability.FSYNC);
+        }
+    }
+
+    private static int length(byte[][] texts, byte[] properties, byte[] body) throws InvalidImportException {
+        long length = MessageHeaderEncoder.ENCODED_LENGTH
+                + MessageEncoder.BLOCK_LENGTH
+                + MessageEncoder.propertiesHeaderLength()
+                + (long) properties.length
+                + MessageEncoder.bodyHeaderLength()
+                + (body == null ? 0 : body.length);
+        for (byte[] text : texts) {
+            length += MessageEncoder.destinationHeaderLength() + text.length;
+        }
+        if (length > MAX_STORED_LENGTH) {
+            throw new InvalidImportException("message is too long: length=" + length + " limit=" + MAX_STORED_LENGTH);
+        }
+        return (int) length;
+    }
+
+    static byte[] shortText(String field, String text) throws InvalidImportException {
+        byte[] bytes = text == null ? NOTHING : Utf8.encode(text);
+        if (bytes.length > SHORT_LIMIT) {
+            throw new InvalidImportException(
+                    "field is too long: field=" + field + " length=" + bytes.length + " limit=" + SHORT_LIMIT);
+        }
+        return bytes;
+    }
+
+    private static byte[] correlationId(ImportedFields fields) throws InvalidImportException {
+        byte[] bytes = fields.bytes("correlationIdBytes");
+        return bytes == null ? shortText("correlationId", fields.text("correlationId")) : bytes;
+    }
+
+    private static byte[] properties(ImportedFields fields) throws InvalidImportException {
+        byte[] encoded = fields.bytes("propertiesBase64");
+        if (encoded != null) {
+            return encoded;
+        }
+        Map<?, ?> properties = fields.map("properties");
+        return properties == null ? NOTHING : TypedValueImportEncoder.named("properties", properties);
+    }
+
+    /** A kind that this version does not know is exported as its number, and yields {@code NULL_VAL}. */
+    private static BodyKind kind(String name) throws InvalidImportException {
+        if (UNKNOWN_KIND.matcher(name).matches() && Integer.parseInt(name) <= 0xFF) {
+            return BodyKind.NULL_VAL;
+        }
+        return Stream.of(BodyKind.values())
+                .filter(kind -> kind != BodyKind.NULL_VAL)
+                .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(name))
+                .findFirst()
+                .orElseThrow(() -> new InvalidImportException("body kind is unknown: bodyKind=" + name));
+    }
+
+    /** @return null if there is none */
+    private static byte[] body(ImportedFields fields, BodyKind kind) throws InvalidImportException {
+        byte[] encoded = fields.bytes("bodyBase64");
+        if (encoded != null) {
+            return encoded;
+        } else if (!fields.has("body")) {
+            return null;
+        }
+        return switch (kind) {
+            case TEXT -> Utf8.encode(fields.text("body"));
+            case BYTES, OBJECT -> fields.bytes("body");
+            case MAP -> TypedValueImportEncoder.named("body", fields.map("body"));
+            case STREAM -> TypedValueImportEncoder.unnamed("body", fields.list("body"));
+            case EMPTY, NULL_VAL -> throw new InvalidImportException("an empty message has no body: field=body");
+        };
+    }
+
+    private static DestinationKind kindOf(DestinationUri destination) {
+        if (destination == null) {
+            return DestinationKind.NONE;
+        }
+        return destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
+    }
+}

@@ -1,0 +1,59 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.transaction.LargeTransactionIterator;
+import io.epona.broker.transaction.XaBranch;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.tools.inspect.OfflineMessageReader;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** A prepared XA branch of a recovered journal, with the messages that it sent. */
+public final class PreparedBranchExport {
+    private final XaBranch branch;
+
+    PreparedBranchExport(XaBranch branch) {
+        this.branch = branch;
+    }
+
+    public ExportedXaBranch exported() {
+        return ExportedXaBranch.of(branch);
+    }
+
+    /**
+     * Reads the messages that the branch sent, in order.
+     *
+     * @param messages receives each as {@link OfflineMessageReader#message} returns it
+     * @return false if one is no longer at its position
+     */
+    public boolean forEachSent(OfflineMessageReader reader, Consumer<Map<String, Object>> messages) throws IOException {
+        branch.work().forEachSent((message, send) -> messages.accept(entry(reader.decode(message), false)));
+        for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
+            LargeTransactionIterator walk =
+                    new LargeTransactionIterator(large.transaction().parts());
+            while (walk.next()) {
+                Map<String, Object> message = reader.message(0, walk.chunk().position(walk.index()));
+                if (message == null) {
+                    return false;
+                }
+                messages.accept(entry(message, true));
+            }
+        }
+        return true;
+    }
+
+    private Map<String, Object> entry(Map<String, Object> message, boolean isLarge) {
+        if (message.isEmpty()) {
+            return message;
+        }
+        Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("destination", message.get("destination"));
+        entry.put("branch", branch.xid().toString());
+        if (isLarge) {
+            entry.put("large", true);
+        }
+        entry.putAll(message);
+        return entry;
+    }
+}

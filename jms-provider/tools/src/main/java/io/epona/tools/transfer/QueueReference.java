@@ -1,0 +1,48 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueName;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Names a queue or a durable subscription in an export.
+ *
+ * @param destination the queue, or the subscription's topic
+ * @param subscription null for a queue
+ */
+public record QueueReference(DestinationUri destination, SubscriptionKey subscription) {
+    static QueueReference of(MessageQueue queue) {
+        QueueName name = queue.fullName();
+        return new QueueReference(
+                new DestinationUri(!name.isTopic(), name.destination()),
+                name.isTopic() ? new SubscriptionKey(name.clientId(), name.subscription()) : null);
+    }
+
+    static QueueReference of(ImportedFields fields) throws InvalidImportException {
+        DestinationUri destination = fields.permanentDestination("destination");
+        return new QueueReference(destination, destination.isQueue() ? null : fields.subscriptionKey());
+    }
+
+    Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("destination", destination.toString());
+        if (subscription != null) {
+            fields.put("clientId", subscription.clientId());
+            fields.put("name", subscription.name());
+        }
+        return fields;
+    }
+
+    /** @return null if the broker has no such queue or subscription */
+    public MessageQueue find(DestinationRegistry destinations) {
+        if (subscription == null) {
+            return destinations.findQueue(destination.name());
+        }
+        DurableSubscription found = destinations.subscription(subscription);
+        return found == null ? null : found.queue();
+    }
+}

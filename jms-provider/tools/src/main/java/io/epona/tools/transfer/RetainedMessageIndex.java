@@ -1,0 +1,137 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.effects.HistoryArchivedDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.history.HistoryRun;
+import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.history.RetainedDestination;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.queue.QueueEntryAttributes;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.Retention;
+import io.epona.broker.store.HistoryRunRecord;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.journal.JournalRecordView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Locates the history of destinations in a journal, consumed or not, in a pass after recovery. */
+public final class RetainedMessageIndex {
+    private final BrokerState state;
+    private final Set<DestinationUri> destinations;
+    private final MessageQueue messages = new MessageQueue(0, "history", true, work -> {});
+    /** The messages of large transactions, by transaction and ordinal. They get their numbers at the commit. */
+    private final Map<Long, Map<Long, PendingMessage>> pending = new HashMap<>();
+
+    /** The due times in runs that differ from the sender's, by message number. */
+    private final Map<Long, Long> archivedDuesMs = new HashMap<>();
+
+    private final JournalMessageRecord record = new JournalMessageRecord();
+    private final HistoryRunRecord run = new HistoryRunRecord();
+
+    private record PendingMessage(DestinationUri destination, long position) {}
+
+    public RetainedMessageIndex(JournalExportSource source, Set<DestinationUri> destinations) {
+        this.state = source.state();
+        this.destinations = destinations;
+    }
+
+    /** The exported destinations that have retention, or a subscription that is reading their history. */
+    public static Set<DestinationUri> retainedBy(JournalExportSource source, ExportedBrokerState state) {
+        Set<DestinationUri> retained = new HashSet<>();
+        // The archive also knows of retention in the configuration, but exists only since effects version 9.
+        for (RetainedDestination each : source.state().history().archive().all()) {
+            retained.add(new DestinationUri(each.isQueue(), each.name()));
+        }
+        retained.retainAll(state.definitions().destinations().keySet());
+        state.definitions().destinations().forEach((uri, definition) -> {
+            Retention retention = new DestinationProperties(definition.properties()).over(new Retention(0, 0));
+            if (retention.ms() > 0 || retention.bytes() > 0) {
+                retained.add(uri);
+            }
+        });
+        state.catchUps().forEach(catchUp -> retained.add(catchUp.subscription().destination()));
+        return retained;
+    }
+
+    /** Reads the next record of the log. */
+    public void onRecord(JournalRecordView view) {
+        if (view.type() == PendingCommittedDecoder.TEMPLATE_ID) {
+            commit(new PendingCommittedDecoder()
+                    .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
+        } else if (run.wrap(view)) {
+            addRun(view);
+        } else if (record.wrap(view) && !record.isRelocated() && !record.isSpilled()) {
+            do {
+                addOriginal(view.position());
+            } while (record.next());
+        }
+    }
+
+    private void addOriginal(long position) {
+        DestinationUri destination =
+                DestinationUri.of(EncodedMessage.of(record.buffer(), record.offset(), record.length()));
+        if (!destinations.contains(destination)) {
+            return;
+        } else if (record.transaction() == 0) {
+            add(record.number(), destination, position);
+        } else {
+            pending.computeIfAbsent(record.transaction(), key -> new TreeMap<>())
+                    .put(record.number(), new PendingMessage(destination, position));
+        }
+    }
+
+    private void addRun(JournalRecordView view) {
+        HistoryArchivedDecoder effect = new HistoryArchivedDecoder()
+                .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
+        RetainedDestination retained = state.history().archive().find((int) effect.destination());
+        HistoryRun current = retained == null ? null : retained.runAfter(effect.last() - 1);
+        if (current == null || current.position() != view.position()) {
+            return;
+        }
+        DestinationUri destination = new DestinationUri(retained.isQueue(), retained.name());
+        while (destinations.contains(destination) && run.next()) {
+            if (run.number() > retained.start()) {
+                add(run.number(), destination, view.position());
+                StoredMessage message = run.message();
+                if (run.dueMs()
+                        != EncodedMessage.of(message.buffer(), message.offset(), message.length())
+                                .dueMs()) {
+                    archivedDuesMs.put(run.number(), run.dueMs());
+                }
+            }
+        }
+    }
+
+    /** When a replay delivers a message that was rescheduled; negative for any other. */
+    long rescheduledMs(long number) {
+        return state.history().dueMs(number, archivedDuesMs.getOrDefault(number, ImportedMessage.AS_SENT));
+    }
+
+    private void commit(PendingCommittedDecoder effect) {
+        Map<Long, PendingMessage> sent = pending.remove(effect.transaction());
+        if (sent != null) {
+            sent.forEach((ordinal, each) -> add(effect.shift() + ordinal, each.destination(), each.position()));
+        }
+    }
+
+    private void add(long number, DestinationUri destination, long position) {
+        MessageHistoryMetadata history = state.history();
+        if (number > history.deletedUpTo(destination.isQueue(), destination.name())
+                && history.dueMs(number, 0) != MessageHistoryMetadata.CANCELLED) {
+            messages.recovery().restore(number, position, 0, 0, 0, 0, QueueEntryAttributes.of(1, false, 0));
+        }
+    }
+
+    /** The messages' numbers and positions. */
+    MessageQueue messages() {
+        return messages;
+    }
+}

@@ -1,0 +1,82 @@
+package io.epona.tools.transfer;
+
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.schedule.CronExpression;
+import io.epona.broker.schedule.CronSchedule;
+import io.epona.broker.schedule.ScheduleSizeValidator;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A cron schedule and the message that it sends. */
+public record ScheduleDefinition(
+        String name,
+        String cron,
+        ZoneId zone,
+        DestinationUri destination,
+        String body,
+        SortedMap<String, String> properties)
+        implements BrokerDefinition {
+    static ScheduleDefinition of(CronSchedule schedule) {
+        return new ScheduleDefinition(
+                schedule.name(),
+                schedule.cron().toString(),
+                schedule.cron().zone(),
+                new DestinationUri(schedule.isForQueue(), schedule.destination()),
+                schedule.body(),
+                new TreeMap<>(schedule.properties()));
+    }
+
+    static ScheduleDefinition of(ImportedFields fields) throws InvalidImportException {
+        String name = fields.name("name");
+        String cron = fields.requiredText("cron");
+        String zone = fields.requiredText("zone");
+        DestinationUri destination = fields.permanentDestination("destination");
+        String body = fields.text("body", "");
+        SortedMap<String, String> properties = fields.texts("properties");
+        properties.values().removeIf(Objects::isNull);
+        if (destination.isWildcard()) {
+            throw new InvalidImportException("a schedule cannot send to a wildcard topic: destination=" + destination);
+        }
+        MessageImportEncoder.shortText("cron", cron);
+        try {
+            ScheduleSizeValidator.check(properties, body);
+            CronExpression expression = CronExpression.parse(cron, ZoneId.of(zone));
+            return new ScheduleDefinition(
+                    name, expression.toString(), expression.zone(), destination, body, properties);
+        } catch (DateTimeException e) {
+            throw new InvalidImportException(
+                    "no such time zone: zone=" + zone + " allowed=Europe/Berlin,UTC,+01:00 and the like");
+        } catch (IllegalArgumentException | RequestRejectedException e) {
+            throw new InvalidImportException(e.getMessage());
+        }
+    }
+
+    @Override
+    public String kind() {
+        return "schedule";
+    }
+
+    @Override
+    public String describe() {
+        return "schedule=" + name;
+    }
+
+    @Override
+    public Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", name);
+        fields.put("cron", cron);
+        fields.put("zone", zone.getId());
+        fields.put("destination", destination.toString());
+        fields.put("body", body);
+        if (!properties.isEmpty()) {
+            fields.put("properties", properties);
+        }
+        return fields;
+    }
+}
