@@ -10,7 +10,7 @@ public interface JournalVisitor {
      *
      * @param syncedPosition everything before it was synced when the batch was written
      */
-    void onBatch(JournalRecordView view, long syncedPosition);
+    default void onBatch(JournalRecordView view, long syncedPosition) {}
 
     /** A range that had been durable is damaged. */
     void onDamage(JournalDamagedRange damage);
@@ -21,5 +21,5 @@ public interface JournalVisitor {
      * @param isIntact true for a valid record of an incomplete group; false for the damaged record itself, whose
      *     content cannot be trusted
      */
-    void onLost(JournalRecordView view, boolean isIntact);
+    default void onLost(JournalRecordView view, boolean isIntact) {}
 }

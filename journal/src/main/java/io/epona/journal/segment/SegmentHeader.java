@@ -163,12 +163,12 @@ public record SegmentHeader(
         return new MessageHeaderDecoder().wrap(buffer, MESSAGE_OFFSET).version();
     }
 
-    /** Decodes an intact header of a known version. */
+    /** Decodes a header in the layout of this version. It verifies nothing, so a repair can use the fields of a damaged one. */
     public static SegmentHeader decode(byte[] bytes) {
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);
         SegmentHeaderDecoder decoder =
-                new SegmentHeaderDecoder().wrapAndApplyHeader(buffer, MESSAGE_OFFSET, new MessageHeaderDecoder());
+                new SegmentHeaderDecoder().wrap(buffer, BLOCK_OFFSET, SegmentHeaderDecoder.BLOCK_LENGTH, VERSION);
         return new SegmentHeader(
                 decoder.journalId(),
                 decoder.basePosition(),

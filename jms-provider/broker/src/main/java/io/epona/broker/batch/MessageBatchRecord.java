@@ -118,12 +118,20 @@ public final class MessageBatchRecord {
         for (int at = block + TARGETS_OFFSET; at < entries - EntriesDecoder.HEADER_SIZE; at += TARGET_LENGTH) {
             targets.addInt(buffer.getInt(at, ORDER));
         }
-        return new MessageBatchHeader(
-                firstNumber(),
-                buffer.getLong(block + MessageBatchDecoder.producerIdEncodingOffset(), ORDER),
-                buffer.getLong(block + MessageBatchDecoder.sequenceEncodingOffset(), ORDER),
-                isRelocated(),
-                targets);
+        return new MessageBatchHeader(firstNumber(), producerId(), firstSequence(), isRelocated(), targets);
+    }
+
+    /** The buffer offset of the group of targets. */
+    public int targetsOffset() {
+        return block + MessageBatchDecoder.BLOCK_LENGTH;
+    }
+
+    public long producerId() {
+        return buffer.getLong(block + MessageBatchDecoder.producerIdEncodingOffset(), ORDER);
+    }
+
+    public long firstSequence() {
+        return buffer.getLong(block + MessageBatchDecoder.sequenceEncodingOffset(), ORDER);
     }
 
     public long firstNumber() {

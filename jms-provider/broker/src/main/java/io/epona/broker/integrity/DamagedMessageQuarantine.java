@@ -3,6 +3,7 @@ package io.epona.broker.integrity;
 import io.epona.broker.delivery.DeliveryScheduler;
 import io.epona.broker.delivery.MessageRelocator;
 import io.epona.broker.delivery.QueuedMessageReader;
+import io.epona.broker.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -14,6 +15,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.journal.Journal;
@@ -41,7 +43,10 @@ public final class DamagedMessageQuarantine {
 
     private static final long RETRY_MS = 1_000;
 
-    private final BrokerState state;
+    private final SentMessageRouter router;
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final QueuedMessageReader reader;
     private final Journal journal;
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
@@ -62,7 +67,10 @@ public final class DamagedMessageQuarantine {
             BrokerEventLoop loop,
             EpochClock clock,
             Runnable requestCheckpoint) {
-        this.state = state;
+        this.router = state.publisher();
+        this.destinations = state.destinations();
+        this.effects = state.effects();
+        this.reader = deliveries.reader();
         this.journal = log.journal();
         this.deliveries = deliveries;
         this.throttle = throttle;
@@ -70,7 +78,7 @@ public final class DamagedMessageQuarantine {
         this.clock = clock;
         this.reports = state.damage();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
-        this.relocator = new MessageRelocator(state.publisher(), state.effects(), state.references(), state.origins());
+        this.relocator = new MessageRelocator(router, effects, state.references(), state.origins());
         log.onDamage(reports::report);
     }
 
@@ -127,7 +135,6 @@ public final class DamagedMessageQuarantine {
             return;
         }
         isSearchDue = false;
-        DestinationRegistry destinations = state.destinations();
         Set<MessageQueue> queues = Collections.newSetFromMap(new IdentityHashMap<>());
         destinations.durableQueues().forEach(queues::add);
         destinations.temporaries().forEachQueue(queues::add);
@@ -180,17 +187,16 @@ public final class DamagedMessageQuarantine {
         // Other subscriptions and adjacent records may be affected too.
         isSearchDue |= ranges.examine(position);
         // The report for another subscription may have led to the relocation of this message.
-        boolean isRelocated = !ranges.contains(position) && deliveries.reader().intact(chunk, index) != null;
+        boolean isRelocated = !ranges.contains(position) && reader.intact(chunk, index) != null;
         if (isRelocated || chunk.isInFlight(index)) {
             return true;
         }
         if (!hasRoomFor(chunk.length(index))) {
             return false;
         }
-        StoredMessage unharmed = deliveries.reader().intact(chunk, index);
+        StoredMessage unharmed = reader.intact(chunk, index);
         if (unharmed != null && relocator.find(chunk.number(index), unharmed, position)) {
-            relocator.relocateFound(
-                    chunk.number(index), unharmed, !deliveries.reader().isPersistent());
+            relocator.relocateFound(chunk.number(index), unharmed, !reader.isPersistent());
             return true;
         }
         boolean isRecorded = position >= 0 && queue.isDurable();
@@ -200,14 +206,14 @@ public final class DamagedMessageQuarantine {
         deliveries.remove(queue, chunk, index, removed);
         deliveries.statistics().onTaken(queue, 1);
         if (isRecorded) {
-            state.effects().messagesRemoved(queue.number(), removed, true);
+            effects.messagesRemoved(queue.number(), removed, true);
         }
         return true;
     }
 
     /** The bytes of a message or, if it cannot be located, of its whole record, which may have other messages too. */
     private byte[] salvage(QueueEntryChunk chunk, int index) {
-        byte[] message = deliveries.reader().salvage(chunk, index);
+        byte[] message = reader.salvage(chunk, index);
         if (message != null) {
             return message;
         }
@@ -215,13 +221,13 @@ public final class DamagedMessageQuarantine {
         long limit =
                 Math.min(Protocol.MAX_MESSAGE_LENGTH, chunk.length(index) + QueuedMessageReader.MAX_RECORD_OVERHEAD);
         int length = (int) Math.min(ranges.takeRecordLength(chunk.position(index)), limit);
-        return deliveries.reader().rawRecord(chunk, index, length);
+        return reader.rawRecord(chunk, index, length);
     }
 
     private void store(QuarantinedMessageRecord record, boolean endsGroup) {
         SendDestination target = target();
-        long number = state.publisher().takeNumber();
-        state.publisher().publish(target, record.encode(number, clock.time()), null, null, endsGroup);
+        long number = router.takeNumber();
+        router.publish(target, record.encode(number, clock.time()), null, null, endsGroup);
         LOGGER.error(
                 "damaged message quarantined: from={} messageId={} position={} to={}",
                 record.origin() == null ? "transaction" : record.origin().text(),
@@ -232,9 +238,8 @@ public final class DamagedMessageQuarantine {
 
     private SendDestination target() {
         try {
-            state.destinations().createQueue(DestinationSettings.QUARANTINE_QUEUE);
-            return state.destinations()
-                    .target(DestinationSettings.QUARANTINE_QUEUE, true, DestinationAuthorizer.BROKER);
+            destinations.createQueue(DestinationSettings.QUARANTINE_QUEUE);
+            return destinations.target(DestinationSettings.QUARANTINE_QUEUE, true, DestinationAuthorizer.BROKER);
         } catch (RequestRejectedException e) {
             throw new IllegalStateException("quarantine queue cannot be created", e);
         }

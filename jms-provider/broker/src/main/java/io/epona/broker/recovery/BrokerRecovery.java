@@ -1,6 +1,5 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.batch.MessageBatchHeader;
 import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.delivery.MessageNumberSequence;
 import io.epona.broker.delivery.SentMessageRouter;
@@ -43,6 +42,8 @@ import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.EffectsSchemaVersions;
 import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.store.MessageTargets;
 import io.epona.broker.store.UnsupportedJournalFormatException;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.JournalCorruptException;
@@ -52,7 +53,6 @@ import io.epona.journal.JournalSegment;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,10 +72,8 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private final MessageHistoryMetadata history;
     private final EffectsSchemaVersions format;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final MessageAddedDecoder messageAdded = new MessageAddedDecoder();
-    private final MessageRelocatedDecoder messageRelocated = new MessageRelocatedDecoder();
+    private final JournalMessageRecord record = new JournalMessageRecord();
     private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
-    private final MessageBatchRecord batch = new MessageBatchRecord();
     private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
     private final NumbersGivenDecoder numbersGiven = new NumbersGivenDecoder();
     private final ProducerAdvancedDecoder producerAdvanced = new ProducerAdvancedDecoder();
@@ -91,9 +89,6 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private final ConsumersDetachedDecoder consumersDetached = new ConsumersDetachedDecoder();
     private final EncodedMessage message = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
-    private final int[] targets = new int[1 << Short.SIZE];
-    private final int[] deliveryCounts = new int[1 << Short.SIZE];
-    private final long[] duesMs = new long[1 << Short.SIZE];
     /**
      * Queues, by number, whose messages precede their creation record. This happens when compaction has rewritten that
      * record at the end of the log and dropped the segment with the original.
@@ -173,9 +168,8 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
      */
     void apply(int type, DirectBuffer buffer, int offset, long position) {
         switch (type) {
-            case MessageAddedDecoder.TEMPLATE_ID -> addMessage(buffer, offset, position);
-            case MessageRelocatedDecoder.TEMPLATE_ID -> relocateMessage(buffer, offset, position);
-            case MessageBatchRecord.TYPE -> addBatch(buffer, offset, position);
+            case MessageAddedDecoder.TEMPLATE_ID, MessageRelocatedDecoder.TEMPLATE_ID, MessageBatchRecord.TYPE ->
+                addMessages(type, buffer, offset, position);
             case MessagesIndexedDecoder.TEMPLATE_ID ->
                 restoreRun(messagesIndexed.wrapAndApplyHeader(buffer, offset, header), buffer);
             case MessagesRemovedDecoder.TEMPLATE_ID ->
@@ -250,83 +244,42 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         destinations.restoreProperties((int) effect.destination(), new DestinationProperties(values));
     }
 
-    private void addMessage(DirectBuffer buffer, int offset, long position) {
-        messageAdded.wrapAndApplyHeader(buffer, offset, header);
-        long number = messageAdded.number();
-        publisher.resumeAfter(number);
-        if (messageAdded.sequence() != 0) {
-            producers.advance(messageAdded.producerId(), messageAdded.sequence(), position);
+    private void addMessages(int type, DirectBuffer buffer, int offset, long position) {
+        record.wrap(type, buffer, offset);
+        int lastIndex = record.count() - 1;
+        publisher.resumeAfter(record.number() + lastIndex);
+        if (record.sequence() != 0) {
+            producers.advance(record.producerId(), record.sequence() + lastIndex, position);
         }
-        if (messageAdded.spilled() != 0) {
-            return;
-        }
-        int count = 0;
-        for (MessageAddedDecoder.TargetsDecoder target : messageAdded.targets()) {
-            targets[count++] = (int) target.queue();
-        }
-        int length = messageAdded.messageLength();
-        message.wrap(buffer, messageAdded.limit() + MessageAddedDecoder.messageHeaderLength(), length);
-        restoreAsSent(number, position, length, count);
-    }
-
-    private void addBatch(DirectBuffer buffer, int offset, long position) {
-        MessageBatchHeader fields = batch.wrap(buffer, offset).header();
-        publisher.resumeAfter(fields.number() + batch.count() - 1);
-        if (fields.sequence() != 0) {
-            producers.advance(fields.producerId(), fields.sequence() + batch.count() - 1, position);
-        }
-        int targetCount = fields.targets().size();
-        for (int i = 0; i < targetCount; i++) {
-            targets[i] = fields.targets().getInt(i);
-        }
-        for (int i = 0; i < batch.count(); i++) {
-            message.wrap(buffer, batch.offset(i), batch.length(i));
-            restoreAsSent(fields.number() + i, position, batch.length(i), targetCount);
+        if (!record.isSpilled()) {
+            do {
+                restoreMessage(position);
+            } while (record.next());
         }
     }
 
-    private void restoreAsSent(long number, long position, int length, int targetCount) {
-        Arrays.fill(deliveryCounts, 0, targetCount, 0);
-        Arrays.fill(duesMs, 0, targetCount, message.dueMs());
-        restore(number, position, length, targetCount);
+    private void restoreMessage(long position) {
+        message.wrap(record.buffer(), record.offset(), record.length());
+        long number = record.number();
+        int priority = message.priority();
+        long group = groups.groupOf(message);
+        MessageTargets targets = record.targets();
+        for (int i = 0; i < targets.count(); i++) {
+            int traits = QueueEntryAttributes.of(targets.count(), false, targets.deliveryCount(i));
+            long dueMs = targets.dueMs(i, message.dueMs());
+            MessageQueue queue = queue(targets.queue(i));
+            queue.recovery()
+                    .restore(number, position, record.length(), priority, message.expirationMs(), dueMs, traits);
+            if (group != MessageGroupKey.NONE) {
+                queue.recovery().restoreGroup(number, priority, group);
+            }
+        }
     }
 
     private void restoreRun(MessagesIndexedDecoder run, DirectBuffer buffer) {
         int length = run.entriesLength();
         int start = run.limit() + MessagesIndexedDecoder.entriesHeaderLength();
         packed.unpack(buffer, start, length, run.count(), queue((int) run.queue()), run.priority());
-    }
-
-    private void relocateMessage(DirectBuffer buffer, int offset, long position) {
-        messageRelocated.wrapAndApplyHeader(buffer, offset, header);
-        long number = messageRelocated.number();
-        publisher.resumeAfter(number);
-        if (messageRelocated.spilled() != 0) {
-            return;
-        }
-        int count = 0;
-        for (MessageRelocatedDecoder.TargetsDecoder target : messageRelocated.targets()) {
-            deliveryCounts[count] = target.deliveryCount();
-            duesMs[count] = target.dueMs();
-            targets[count++] = (int) target.queue();
-        }
-        int length = messageRelocated.messageLength();
-        int start = messageRelocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
-        message.wrap(buffer, start, length);
-        restore(number, position, length, count);
-    }
-
-    private void restore(long number, long position, int length, int targetCount) {
-        int priority = message.priority();
-        long group = groups.groupOf(message);
-        for (int i = 0; i < targetCount; i++) {
-            int traits = QueueEntryAttributes.of(targetCount, false, deliveryCounts[i]);
-            MessageQueue queue = queue(targets[i]);
-            queue.recovery().restore(number, position, length, priority, message.expirationMs(), duesMs[i], traits);
-            if (group != MessageGroupKey.NONE) {
-                queue.recovery().restoreGroup(number, priority, group);
-            }
-        }
     }
 
     /** Returns the queue with this number, or a placeholder if its creation record has not been read yet. */

@@ -1,5 +1,7 @@
 package io.epona.broker.recovery;
 
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.store.CheckpointEffectSink;
@@ -45,7 +47,8 @@ public final class BrokerStateCheckpointer {
     private static final long WORTHWHILE_LENGTH = 1024 * 1024;
 
     private final Journal journal;
-    private final BrokerState state;
+    private final SentMessageRouter router;
+    private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
     private final JournalEffectWriter effects;
 
@@ -65,7 +68,8 @@ public final class BrokerStateCheckpointer {
     public BrokerStateCheckpointer(
             Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
         this.journal = journal;
-        this.state = state;
+        this.router = state.publisher();
+        this.destinations = state.destinations();
         this.recorded = recorded;
         effects = new JournalEffectWriter(Durability.OS, state.effects().format());
         lastPosition = recovery.checkpointPosition();
@@ -123,13 +127,12 @@ public final class BrokerStateCheckpointer {
         statements = recorded.stream()
                 .flatMap(part -> part.checkpointSteps().stream())
                 .iterator();
-        queues = state.destinations().durableQueuesSnapshot().iterator();
+        queues = destinations.durableQueuesSnapshot().iterator();
         nextQueue();
     }
 
     private void writeNumbers() {
-        effects.numbersGiven(
-                state.publisher().lastNumber(), state.destinations().lastNumber());
+        effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
     }
 
     private void nextQueue() {

@@ -1,14 +1,19 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.delivery.MessageRelocator;
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.history.SegmentMessageNumberRanges;
 import io.epona.broker.store.ExpectedJournalStart;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.broker.store.JournaledState;
+import io.epona.broker.store.PendingCorruptionReports;
 import io.epona.broker.store.VerifyingJournalCursor;
 import io.epona.broker.store.VerifyingJournalCursor.StepResult;
 import io.epona.broker.transaction.LargeTransaction;
+import io.epona.broker.transaction.LargeTransactionStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.timing.FlightRecorderDetector;
@@ -61,7 +66,11 @@ public final class JournalCompactor {
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Journal journal;
-    private final BrokerState state;
+    private final SegmentMessageNumberRanges segments;
+    private final PendingCorruptionReports reports;
+    private final LargeTransactionStore largeTransactions;
+    private final SentMessageRouter router;
+    private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
     private final JournalRetention retained;
     private final LongSupplier nanoTime;
@@ -106,10 +115,14 @@ public final class JournalCompactor {
         this.nanoTime = nanoTime;
         this.retained = retained;
         this.journal = journal;
-        this.state = state;
+        this.segments = state.history().segments();
+        this.reports = state.damage();
+        this.largeTransactions = state.large();
+        this.router = state.publisher();
+        this.destinations = state.destinations();
         this.recorded = recorded;
         effects = state.effects();
-        relocator = new MessageRelocator(state.publisher(), state.effects(), state.references(), state.origins());
+        relocator = new MessageRelocator(router, state.effects(), state.references(), state.origins());
         seenAppended = journal.appendPosition();
         seenLive = journal.liveLength();
     }
@@ -120,7 +133,7 @@ public final class JournalCompactor {
      * @return whether another step should follow
      */
     public boolean step() {
-        state.history().segments().markNewSegment(effects);
+        segments.markNewSegment(effects);
         if (isSuspended || isOutOfRoom() || journal.appendPosition() - journal.durablePosition() > BACKLOG_LIMIT) {
             return false;
         }
@@ -234,7 +247,7 @@ public final class JournalCompactor {
                 return false;
             } else if (found.isDamage()) {
                 damaged.addLong(cursor.start());
-                state.damage().report(cursor.start());
+                reports.report(cursor.start());
             } else if (found == StepResult.MESSAGE && !relocate(cursor.message())) {
                 cursor = new VerifyingJournalCursor(journal.cursor(cursor.start(), segmentEnd));
                 return false;
@@ -253,7 +266,7 @@ public final class JournalCompactor {
         isAwaitingQuarantine = true;
         if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
             reportedNs = nanoTime.getAsLong();
-            damaged.forEachOrderedLong(state.damage()::report);
+            damaged.forEachOrderedLong(reports::report);
         }
     }
 
@@ -266,15 +279,15 @@ public final class JournalCompactor {
         StoredMessage message = stored.stored();
         long number = stored.number();
         if (stored.transaction() != 0) {
-            LargeTransaction open = state.large().find(stored.transaction());
+            LargeTransaction open = largeTransactions.find(stored.transaction());
             if (open != null) {
                 boolean hasRoom = hasRoomFor(stored.length());
                 if (hasRoom) {
-                    state.large().relocate(open, stored, state.publisher().priorityOf(message), cursor.start());
+                    largeTransactions.relocate(open, stored, router.priorityOf(message), cursor.start());
                 }
                 return hasRoom;
             }
-            long shift = state.large().shift(stored.transaction());
+            long shift = largeTransactions.shift(stored.transaction());
             if (shift < 0) {
                 return true;
             }
@@ -304,8 +317,7 @@ public final class JournalCompactor {
     }
 
     private void drop() {
-        effects.numbersGiven(
-                state.publisher().lastNumber(), state.destinations().lastNumber());
+        effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
         ExpectedJournalStart.write(journal, effects.format().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));

@@ -12,6 +12,7 @@ import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.selector.MessageGroupReader;
 import io.epona.broker.store.CheckpointQueueEntryCodec;
+import io.epona.broker.store.JournalMessageRecord;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.LargeTransaction.DestinationSends;
 import io.epona.broker.transaction.LargeTransactionIterator;
@@ -29,7 +30,7 @@ public final class LargeTransactionRecovery {
     private final LargeTransactionStore large;
     private final SentMessageRouter publisher;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final PendingAddedDecoder added = new PendingAddedDecoder();
+    private final JournalMessageRecord added = new JournalMessageRecord();
     private final PendingIndexedDecoder indexed = new PendingIndexedDecoder();
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
     private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
@@ -68,17 +69,16 @@ public final class LargeTransactionRecovery {
     }
 
     private void add(DirectBuffer buffer, int offset, long position) {
-        added.wrapAndApplyHeader(buffer, offset, header);
+        added.wrap(PendingAddedDecoder.TEMPLATE_ID, buffer, offset);
         LargeTransaction transaction = transaction(added.transaction());
-        long place = added.place();
+        long place = added.number();
         transaction.resumeAfter(place);
-        if (added.spilled() == 0) {
-            int length = added.messageLength();
-            int start = added.limit() + PendingAddedDecoder.messageHeaderLength();
-            message.wrap(buffer, start, length);
+        if (!added.isSpilled()) {
+            int length = added.length();
+            message.wrap(buffer, added.offset(), length);
             int priority = message.priority();
             long dueMs = message.dueMs();
-            MessageQueue messages = transaction.part((int) added.destination()).messages();
+            MessageQueue messages = transaction.part(added.destination()).messages();
             int traits = QueueEntryAttributes.of(1, false, 0);
             messages.recovery().restore(place, position, length, priority, message.expirationMs(), dueMs, traits);
             long group = groups.groupOf(message);

@@ -14,6 +14,7 @@ import io.epona.broker.queue.ReclaimedMessageLocks;
 import io.epona.broker.store.ConnectionId;
 import io.epona.broker.store.InMemoryMessageStore;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.store.StoredXid;
 import io.epona.broker.store.XaBranchRecordEncoder;
 import io.epona.broker.transaction.LargeTransaction;
 import io.epona.broker.transaction.XaBranch;
@@ -25,6 +26,7 @@ import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 
 /** Restores prepared XA branches, and the outcomes of completed ones, from the effects in the journal. */
@@ -55,13 +57,6 @@ public final class XaBranchRecovery {
             this.sent = sent;
             this.position = position;
         }
-    }
-
-    /** Looks up queues by number once all are recovered. */
-    @FunctionalInterface
-    interface QueueLookup {
-        /** Returns null if the queue was deleted. */
-        MessageQueue byNumber(int number);
     }
 
     public XaBranchRecovery(
@@ -143,10 +138,9 @@ public final class XaBranchRecovery {
         ConnectionId connection = new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow());
         long startedMs = effect.startedMs();
         long preparedMs = effect.preparedMs();
-        int formatId = effect.formatId();
         LongArrayList producers = new LongArrayList();
         effect.producers().forEach(producer -> producers.addLong(producer.producerId()));
-        BranchXid xid = BranchXid.of(formatId, globalId(effect), qualifier(effect));
+        BranchXid xid = StoredXid.read(effect).toXid();
         RecoveredWork work = work(number, position);
         work.xid = xid;
         XaBranch branch = new XaBranch(
@@ -164,25 +158,9 @@ public final class XaBranchRecovery {
                 branch.origin().connection(), branch.origin().clientId());
     }
 
-    private static byte[] globalId(BranchPreparedDecoder effect) {
-        byte[] id = new byte[effect.globalIdLength()];
-        effect.getGlobalId(id, 0, id.length);
-        return id;
-    }
-
-    private static byte[] qualifier(BranchPreparedDecoder effect) {
-        byte[] id = new byte[effect.qualifierLength()];
-        effect.getQualifier(id, 0, id.length);
-        return id;
-    }
-
     private void complete(DirectBuffer buffer, int offset, long position) {
         BranchCompletedDecoder effect = new BranchCompletedDecoder().wrapAndApplyHeader(buffer, offset, header);
-        byte[] globalId = new byte[effect.globalIdLength()];
-        effect.getGlobalId(globalId, 0, globalId.length);
-        byte[] qualifier = new byte[effect.qualifierLength()];
-        effect.getQualifier(qualifier, 0, qualifier.length);
-        BranchXid xid = BranchXid.of(effect.formatId(), globalId, qualifier);
+        BranchXid xid = StoredXid.read(effect).toXid();
         XaBranch branch = store.find(xid);
         if (branch != null) {
             drop(branch.number());
@@ -193,11 +171,7 @@ public final class XaBranchRecovery {
 
     private void forget(DirectBuffer buffer, int offset) {
         BranchForgottenDecoder effect = new BranchForgottenDecoder().wrapAndApplyHeader(buffer, offset, header);
-        byte[] globalId = new byte[effect.globalIdLength()];
-        effect.getGlobalId(globalId, 0, globalId.length);
-        byte[] qualifier = new byte[effect.qualifierLength()];
-        effect.getQualifier(qualifier, 0, qualifier.length);
-        store.outcomes().remove(BranchXid.of(effect.formatId(), globalId, qualifier));
+        store.outcomes().remove(StoredXid.read(effect).toXid());
     }
 
     private void claim(XaBranch branch, long number) {
@@ -216,13 +190,17 @@ public final class XaBranchRecovery {
         }
     }
 
-    /** Called after the whole journal is read: locks the messages that prepared branches consumed. */
-    void finish(QueueLookup queues, long nowMs) {
+    /**
+     * Called after the whole journal is read: locks the messages that prepared branches consumed.
+     *
+     * @param queues looks up queues by number, and returns null for a deleted one
+     */
+    void finish(IntFunction<MessageQueue> queues, long nowMs) {
         store.outcomes().finishRecovery(nowMs);
         for (XaBranch branch : store.all()) {
             RecoveredWork work = works.get(branch.number());
             work.larges.forEachLong(number -> claim(branch, number));
-            work.locked.forEach((number, messages) -> lock(branch, queues.byNumber(number), messages));
+            work.locked.forEach((number, messages) -> lock(branch, queues.apply(number), messages));
             LOGGER.info(
                     "transaction in doubt: xid={} preparedMs={} clientId={} sent={} consumed={}",
                     branch.xid(),

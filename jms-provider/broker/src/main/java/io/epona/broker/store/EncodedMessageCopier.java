@@ -2,6 +2,7 @@ package io.epona.broker.store;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.TypedValue;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /**
@@ -25,8 +25,6 @@ import org.agrona.DirectBuffer;
  * added. Holds one copy at a time. Not thread-safe.
  */
 public final class EncodedMessageCopier {
-    private static final byte[] NOTHING = {};
-
     /** The name of the property that marks a replayed message. */
     private static final byte[] REPLAYED = "JMS_Epona_Replayed".getBytes(StandardCharsets.UTF_8);
 
@@ -39,8 +37,6 @@ public final class EncodedMessageCopier {
     private final MessageEncoder encoder = new MessageEncoder();
     private final NioBuffer copy = NioBuffer.growable(4096);
     private int length;
-
-    private record Value(byte[] name, ValueKind kind, long bits, byte[] content) {}
 
     /**
      * Copies a message with a new destination. The copy is valid until the next call.
@@ -142,7 +138,7 @@ public final class EncodedMessageCopier {
         return false;
     }
 
-    /** Copies the properties and appends the replay property, in the layout that {@link #write} produces. */
+    /** Copies the properties and appends the replay property, in the layout that {@link TypedValue#encodeAll} produces. */
     private void appendReplayed(int start, int formerLength) {
         int field = length;
         length += Integer.BYTES;
@@ -190,72 +186,21 @@ public final class EncodedMessageCopier {
     }
 
     private void appendProperties(byte[] former, Map<String, Object> properties) {
-        int field = length;
-        length += Integer.BYTES;
-        copy.checkLimit(length + former.length);
-        List<Value> values = read(former, properties);
-        if (values == null || values.size() + properties.size() > Protocol.MAX_GROUP_COUNT) {
-            copy.putBytes(length, former);
-            length += former.length;
-        } else {
-            properties.forEach((name, value) -> values.add(value(name, value)));
-            write(values);
-        }
-        copy.putInt(field, length - field - Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
+        byte[] encoded = withProperties(former, properties);
+        copy.checkLimit(length + Integer.BYTES + encoded.length);
+        copy.putInt(length, encoded.length, ByteOrder.LITTLE_ENDIAN);
+        copy.putBytes(length + Integer.BYTES, encoded);
+        length += Integer.BYTES + encoded.length;
     }
 
-    /** Returns the properties that are not replaced, or null if the encoding is malformed. */
-    private static List<Value> read(byte[] encoded, Map<String, Object> others) {
-        List<Value> values = new ArrayList<>();
-        if (encoded.length == 0) {
-            return values;
+    /** Properties that are malformed, or too many to add to, are passed on unchanged. */
+    private static byte[] withProperties(byte[] former, Map<String, Object> properties) {
+        List<TypedValue> values = former.length == 0 ? new ArrayList<>() : TypedValue.decodeAll(former);
+        if (values == null) {
+            return former;
         }
-        // A length of 65,535 can be decoded, but not encoded again.
-        int nameLimit = Math.min(encoded.length, Protocol.MAX_TEXT_LENGTH + 1);
-        try {
-            NioBuffer buffer = new NioBuffer();
-            buffer.wrap(encoded);
-            ValuesDecoder decoder = new ValuesDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
-            for (ValuesDecoder.EntriesDecoder entry : decoder.entries()) {
-                ValueKind kind = ValueKind.get(entry.kindRaw());
-                long bits = entry.bits();
-                byte[] name = new byte[Objects.checkIndex(entry.nameLength(), nameLimit)];
-                entry.getName(name, 0, name.length);
-                byte[] content = new byte[Objects.checkIndex(entry.contentLength(), encoded.length)];
-                entry.getContent(content, 0, content.length);
-                if (!others.containsKey(new String(name, StandardCharsets.UTF_8))) {
-                    values.add(new Value(name, kind, bits, content));
-                }
-            }
-            return decoder.limit() == encoded.length ? values : null;
-        } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException e) {
-            // Malformed properties from a faulty client are passed on unchanged.
-            return null;
-        }
-    }
-
-    private static Value value(String name, Object value) {
-        byte[] encodedName = name.getBytes(StandardCharsets.UTF_8);
-        if (value instanceof String text) {
-            return new Value(encodedName, ValueKind.TEXT, 0, text.getBytes(StandardCharsets.UTF_8));
-        }
-        if (value instanceof Boolean flag) {
-            return new Value(encodedName, ValueKind.BOOLEAN, flag ? 1 : 0, NOTHING);
-        }
-        ValueKind kind = value instanceof Integer ? ValueKind.INT : ValueKind.LONG;
-        return new Value(encodedName, kind, ((Number) value).longValue(), NOTHING);
-    }
-
-    private void write(List<Value> values) {
-        ValuesEncoder properties = new ValuesEncoder().wrapAndApplyHeader(copy, length, new MessageHeaderEncoder());
-        ValuesEncoder.EntriesEncoder entries = properties.entriesCount(values.size());
-        for (Value value : values) {
-            entries.next()
-                    .kind(value.kind())
-                    .bits(value.bits())
-                    .putName(value.name(), 0, value.name().length)
-                    .putContent(value.content(), 0, value.content().length);
-        }
-        length = properties.limit();
+        values.removeIf(value -> properties.containsKey(new String(value.name(), StandardCharsets.UTF_8)));
+        properties.forEach((name, value) -> values.add(TypedValue.of(name, value)));
+        return values.size() > Protocol.MAX_GROUP_COUNT ? former : TypedValue.encodeAll(values);
     }
 }

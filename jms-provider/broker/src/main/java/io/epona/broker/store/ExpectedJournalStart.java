@@ -41,7 +41,7 @@ public final class ExpectedJournalStart {
     }
 
     /** The position in a record of this {@link #TYPE}. */
-    public static long read(JournalRecordView view) {
+    private static long read(JournalRecordView view) {
         return new SegmentsDroppedDecoder()
                 .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder())
                 .position();

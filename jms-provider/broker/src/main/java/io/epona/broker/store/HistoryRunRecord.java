@@ -34,6 +34,15 @@ public final class HistoryRunRecord {
         messages = run.wrapAndApplyHeader(buffer, offset, header).messages();
     }
 
+    public int destination() {
+        return (int) run.destination();
+    }
+
+    /** The run has its destination's history up to this message number. */
+    public long last() {
+        return run.last();
+    }
+
     /** Advances to the next message. At the end it returns false without reading the buffer. */
     public boolean next() {
         if (messages == null || !messages.hasNext()) {

@@ -5,6 +5,7 @@ import io.epona.broker.batch.MessageBatchRecord;
 import io.epona.broker.batch.MessageBatchRecordBuilder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
+import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
@@ -374,6 +375,11 @@ public final class JournalEffectWriter {
         /** A message without a checksum; one is computed when it is stored or sent. */
         public StoredMessage(DirectBuffer buffer, int offset, int length) {
             this(buffer, offset, length, MessageChecksum.NONE);
+        }
+
+        /** Returns a new view of the message's fields, as {@link EncodedMessage#of} does. */
+        public EncodedMessage decode() {
+            return EncodedMessage.of(buffer, offset, length);
         }
 
         /** Returns a copy of the message's bytes. */

@@ -27,6 +27,7 @@ public final class JournalMessageRecord {
     private final MessageRelocatedDecoder relocated = new MessageRelocatedDecoder();
     private final PendingAddedDecoder pending = new PendingAddedDecoder();
     private final MessageBatchRecord batch = new MessageBatchRecord();
+    private final MessageTargets targets = new MessageTargets();
     private DirectBuffer buffer;
     private int type;
     private long transaction;
@@ -37,6 +38,7 @@ public final class JournalMessageRecord {
     private int length;
     private int checksum;
     private int remaining;
+    private int targetsOffset;
 
     /** Where the body of a damaged batch ends in the buffer; 0 for an intact record. */
     private int damagedEnd;
@@ -174,7 +176,7 @@ public final class JournalMessageRecord {
     }
 
     private void wrapBatch(int start) {
-        batch.wrap(buffer, start);
+        targetsOffset = batch.wrap(buffer, start).targetsOffset();
         isSpilled = false;
         pointAt(0);
     }
@@ -192,6 +194,7 @@ public final class JournalMessageRecord {
         number = added.number();
         isSpilled = added.spilled() != 0;
         checksum = added.checksum();
+        targetsOffset = added.limit();
         added.targets().forEach(target -> {});
         length = added.messageLength();
         offset = added.limit() + MessageAddedDecoder.messageHeaderLength();
@@ -202,6 +205,7 @@ public final class JournalMessageRecord {
         number = relocated.number();
         isSpilled = relocated.spilled() != 0;
         checksum = relocated.checksum();
+        targetsOffset = relocated.limit();
         relocated.targets().forEach(target -> {});
         length = relocated.messageLength();
         offset = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
@@ -230,6 +234,36 @@ public final class JournalMessageRecord {
     /** Whether this record gave the message its number: it is neither a copy nor part of a large transaction. */
     public boolean isAdded() {
         return !isRelocated() && type != PendingAddedDecoder.TEMPLATE_ID;
+    }
+
+    /** How many messages the record has. */
+    public int count() {
+        return isBatch() ? batch.count() : 1;
+    }
+
+    /** The queues that have the record's messages. A record of a large transaction has a {@link #destination} instead. */
+    public MessageTargets targets() {
+        assert type != PendingAddedDecoder.TEMPLATE_ID;
+        return targets.wrap(buffer, targetsOffset, type == MessageRelocatedDecoder.TEMPLATE_ID);
+    }
+
+    /** The producer that sent the messages, 0 if the record does not say. */
+    public long producerId() {
+        return switch (type) {
+            case MessageBatchRecord.TYPE -> batch.producerId();
+            case MessageAddedDecoder.TEMPLATE_ID -> added.producerId();
+            default -> 0;
+        };
+    }
+
+    /** The producer's sequence number of the message; 0 in a transaction and in a copy. */
+    public long sequence() {
+        return switch (type) {
+            case MessageBatchRecord.TYPE ->
+                batch.firstSequence() == 0 ? 0 : batch.firstSequence() + batch.indexOf(number);
+            case MessageAddedDecoder.TEMPLATE_ID -> added.sequence();
+            default -> 0;
+        };
     }
 
     /** The large transaction that the record belongs to, 0 for none. */

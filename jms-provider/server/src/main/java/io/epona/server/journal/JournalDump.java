@@ -59,7 +59,7 @@ final class JournalDump implements JournalVisitor {
 
     @Override
     public void onRecord(JournalRecordView view) {
-        String type = JournalEffectDescriber.typeName(view);
+        String type = reader.typeName(view);
         if (isSelected(view, type) || view.type() == MessageBatchRecord.TYPE && isInRange(view)) {
             for (JournalEffectDescription effect : reader.describe(view)) {
                 if (isSelected(view, type) || isSelected(view, effect.type())) {
@@ -124,9 +124,9 @@ final class JournalDump implements JournalVisitor {
     }
 
     private void printLost(JournalRecordView view, boolean isIntact) {
-        if (isSelected(view, JournalEffectDescriber.typeName(view))) {
-            err.println("lost record: position=" + view.position() + " type=" + JournalEffectDescriber.typeName(view)
-                    + " intact=" + isIntact);
+        if (isSelected(view, reader.typeName(view))) {
+            err.println("lost record: position=" + view.position() + " type=" + reader.typeName(view) + " intact="
+                    + isIntact);
         }
     }
 }

@@ -71,12 +71,12 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         log.apply(LogLevel.WARN);
-        checkTypes();
+        JournalEffectDescriber describer = new JournalEffectDescriber(withBodies);
+        checkTypes(describer);
         PrintWriter err = spec.commandLine().getErr();
         ReadOnlyJournalInspector inspection = source.open();
         try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
-            JournalDump dump =
-                    new JournalDump(inspection, out, err, source.isJson(), new JournalEffectDescriber(withBodies));
+            JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), describer);
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEndState end = inspection.read(dump);
             if (JournalReportFormat.isTorn(end)) {
@@ -86,8 +86,8 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
         }
     }
 
-    private void checkTypes() {
-        List<String> known = new ArrayList<>(JournalEffectDescriber.typeNames());
+    private void checkTypes(JournalEffectDescriber describer) {
+        List<String> known = new ArrayList<>(describer.typeNames());
         known.add(JournalDump.BATCH);
         for (String type : types) {
             if (!known.contains(type)) {

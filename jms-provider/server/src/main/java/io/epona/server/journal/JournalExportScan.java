@@ -53,18 +53,8 @@ final class JournalExportScan implements JournalVisitor {
         }
 
         @Override
-        public void onBatch(JournalRecordView view, long syncedPosition) {
-            // Batch records contain no messages.
-        }
-
-        @Override
         public void onDamage(JournalDamagedRange damage) {
             // The first pass reports it.
-        }
-
-        @Override
-        public void onLost(JournalRecordView view, boolean isIntact) {
-            // The first pass reports the damage.
         }
     }
 
@@ -76,18 +66,8 @@ final class JournalExportScan implements JournalVisitor {
     }
 
     @Override
-    public void onBatch(JournalRecordView view, long syncedPosition) {
-        // Batch records contain no messages.
-    }
-
-    @Override
     public void onDamage(JournalDamagedRange damage) {
         damages.add(damage);
-    }
-
-    @Override
-    public void onLost(JournalRecordView view, boolean isIntact) {
-        // Only epona journal verify reports individual lost records.
     }
 
     /**

@@ -83,11 +83,6 @@ final class JournalStatistics implements JournalVisitor {
         damageCount++;
     }
 
-    @Override
-    public void onLost(JournalRecordView view, boolean isIntact) {
-        // A lost record is not counted; its damaged region is.
-    }
-
     /** The number and total size of a set of records. */
     static final class RecordTotals {
         private long count;

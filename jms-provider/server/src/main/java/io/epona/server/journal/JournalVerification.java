@@ -120,7 +120,7 @@ final class JournalVerification implements JournalVisitor {
             return reader.describe(view);
         } catch (RuntimeException e) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
-            return List.of(new JournalEffectDescription(JournalEffectDescriber.typeName(view), Map.of()));
+            return List.of(new JournalEffectDescription(reader.typeName(view), Map.of()));
         }
     }
 }

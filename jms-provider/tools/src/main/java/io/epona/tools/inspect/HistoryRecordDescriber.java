@@ -1,5 +1,7 @@
 package io.epona.tools.inspect;
 
+import static io.epona.tools.inspect.EffectDescriberTable.addList;
+
 import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
@@ -9,82 +11,46 @@ import io.epona.broker.effects.HistoryTruncatedDecoder;
 import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.store.HistoryRunRecord;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.journal.JournalRecordView;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Describes the effects on message history. Not thread-safe. */
+/** Describes the effects on message history. */
 final class HistoryRecordDescriber {
-    static final Map<Integer, String> TYPES = Map.of(
-            HistoryRescheduledDecoder.TEMPLATE_ID,
-            "HistoryRescheduled",
-            HistoryDeletedDecoder.TEMPLATE_ID,
-            "HistoryDeleted",
-            HistoryCommittedDecoder.TEMPLATE_ID,
-            "HistoryCommitted",
-            HistoryRetainedDecoder.TEMPLATE_ID,
-            "HistoryRetained",
-            HistoryArchivedDecoder.TEMPLATE_ID,
-            "HistoryArchived",
-            HistoryTruncatedDecoder.TEMPLATE_ID,
-            "HistoryTruncated");
+    private HistoryRecordDescriber() {}
 
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final StoredMessageDescriber messages;
-
-    HistoryRecordDescriber(StoredMessageDescriber messages) {
-        this.messages = messages;
+    static void addTo(EffectDescriberTable table, StoredMessageDescriber messages) {
+        table.add(new HistoryRescheduledDecoder(), HistoryRecordDescriber::describeRescheduled);
+        table.add(new HistoryDeletedDecoder(), HistoryRecordDescriber::describeDeleted);
+        table.add(new HistoryCommittedDecoder(), HistoryRecordDescriber::describeCommitted);
+        table.add(new HistoryRetainedDecoder(), HistoryRecordDescriber::describeRetained);
+        table.add(new HistoryArchivedDecoder(), (effect, fields) -> describeArchived(effect, messages, fields));
+        table.add(new HistoryTruncatedDecoder(), HistoryRecordDescriber::describeTruncated);
     }
 
-    /** @return false for any other record type */
-    boolean describe(JournalRecordView view, Map<String, Object> fields) {
-        switch (view.type()) {
-            case HistoryRescheduledDecoder.TEMPLATE_ID -> describeRescheduled(view, fields);
-            case HistoryDeletedDecoder.TEMPLATE_ID -> describeDeleted(view, fields);
-            case HistoryCommittedDecoder.TEMPLATE_ID -> describeCommitted(view, fields);
-            case HistoryRetainedDecoder.TEMPLATE_ID -> describeRetained(view, fields);
-            case HistoryArchivedDecoder.TEMPLATE_ID -> describeArchived(view, fields);
-            case HistoryTruncatedDecoder.TEMPLATE_ID -> describeTruncated(view, fields);
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void describeRescheduled(JournalRecordView view, Map<String, Object> fields) {
-        var effect = new HistoryRescheduledDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
-        List<Long> numbers = new ArrayList<>();
-        List<Long> duesMs = new ArrayList<>();
+    private static void describeRescheduled(HistoryRescheduledDecoder effect, Map<String, Object> fields) {
+        List<Long> numbers = addList(fields, "numbers");
+        List<Long> duesMs = addList(fields, "duesMs");
         for (HistoryRescheduledDecoder.MessagesDecoder message : effect.messages()) {
             numbers.add(message.number());
             duesMs.add(message.dueMs());
         }
-        fields.put("numbers", numbers);
-        fields.put("duesMs", duesMs);
     }
 
-    private void describeDeleted(JournalRecordView view, Map<String, Object> fields) {
-        var effect = new HistoryDeletedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
+    private static void describeDeleted(HistoryDeletedDecoder effect, Map<String, Object> fields) {
         fields.put("lastMessage", effect.lastMessage());
         fields.put("kind", effect.kindRaw() == Kind.QUEUE.value() ? "queue" : "topic");
         fields.put("name", effect.name());
     }
 
-    private void describeCommitted(JournalRecordView view, Map<String, Object> fields) {
-        var effect = new HistoryCommittedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
+    private static void describeCommitted(HistoryCommittedDecoder effect, Map<String, Object> fields) {
         fields.put("transaction", effect.transaction());
         fields.put("lastMessage", effect.lastMessage());
-        List<Long> destinations = new ArrayList<>();
+        List<Long> destinations = addList(fields, "destinations");
         effect.destinations().forEach(each -> destinations.add(each.destination()));
-        fields.put("destinations", destinations);
     }
 
-    private void describeRetained(JournalRecordView view, Map<String, Object> fields) {
-        var effect = new HistoryRetainedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
+    private static void describeRetained(HistoryRetainedDecoder effect, Map<String, Object> fields) {
         fields.put("destination", effect.destination());
         fields.put("kind", effect.kindRaw() == Kind.QUEUE.value() ? "queue" : "topic");
         fields.put("start", effect.start());
@@ -97,32 +63,28 @@ final class HistoryRecordDescriber {
         fields.put("name", effect.name());
     }
 
-    private void describeArchived(JournalRecordView view, Map<String, Object> fields) {
-        var effect = new HistoryArchivedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
+    private static void describeArchived(
+            HistoryArchivedDecoder effect, StoredMessageDescriber messages, Map<String, Object> fields) {
         fields.put("destination", effect.destination());
         fields.put("after", effect.after());
         fields.put("last", effect.last());
         Map<String, Object> byNumber = new LinkedHashMap<>();
         HistoryRunRecord run = new HistoryRunRecord();
-        run.wrap(view);
+        run.wrap(effect.buffer(), effect.offset() - MessageHeaderDecoder.ENCODED_LENGTH);
         while (run.next()) {
-            StoredMessage stored = run.message();
-            Map<String, Object> message = messages.describe(stored.buffer(), stored.offset(), stored.length());
+            Map<String, Object> message = messages.describe(run.message());
             message.put("dueMs", run.dueMs());
             byNumber.put(Long.toString(run.number()), message);
         }
         fields.put("messages", byNumber);
     }
 
-    private void describeTruncated(JournalRecordView view, Map<String, Object> fields) {
-        var effect = new HistoryTruncatedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
-        List<Long> destinations = new ArrayList<>();
-        List<Long> starts = new ArrayList<>();
+    private static void describeTruncated(HistoryTruncatedDecoder effect, Map<String, Object> fields) {
+        List<Long> destinations = addList(fields, "destinations");
+        List<Long> starts = addList(fields, "starts");
         for (HistoryTruncatedDecoder.DestinationsDecoder each : effect.destinations()) {
             destinations.add(each.destination());
             starts.add(each.start());
         }
-        fields.put("destinations", destinations);
-        fields.put("starts", starts);
     }
 }

@@ -11,20 +11,20 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.agrona.DirectBuffer;
 
 /**
  * Decodes stored messages into the fields of the export format, from which the same bytes can be encoded again.
- * Malformed parts, such as properties from a faulty client, are kept unchanged in Base64. Not thread-safe.
+ * Malformed parts, such as properties from a faulty client, are kept unchanged in Base64.
  */
 final class MessageExportDecoder {
+    private MessageExportDecoder() {}
+
     /**
      * Decodes a message.
      *
      * @return the fields that it has, starting with its destination
      */
-    Map<String, Object> read(DirectBuffer buffer, int offset, int length) {
-        EncodedMessage message = EncodedMessage.of(buffer, offset, length);
+    static Map<String, Object> read(EncodedMessage message) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("destination", destination(message.destinationKind(), message.text(MessagePart.DESTINATION)));
         putIf(message.has(MessagePart.MESSAGE_ID), fields, "messageId", header(message, MessagePart.MESSAGE_ID));
@@ -32,9 +32,7 @@ final class MessageExportDecoder {
         putIf(message.has(MessagePart.TYPE), fields, "type", header(message, MessagePart.TYPE));
         String replyTo = destination(message.replyToKind(), header(message, MessagePart.REPLY_TO));
         putIf(message.has(MessagePart.REPLY_TO), fields, "replyTo", replyTo);
-        putIf(message.hasTimestamp(), fields, "timestamp", message.timestampMs());
-        putIf(message.expirationMs() != 0, fields, "expiration", message.expirationMs());
-        putIf(message.deliveryTimeMs() != 0, fields, "deliveryTime", message.deliveryTimeMs());
+        NumericHeader.putAll(message, NumericHeader::exportName, fields);
         putIf(message.isDelayed(), fields, "delayed", true);
         fields.put("priority", message.priority());
         fields.put("persistent", message.isPersistent());
@@ -61,7 +59,7 @@ final class MessageExportDecoder {
     private static void putCorrelationId(Map<String, Object> fields, EncodedMessage message) {
         if (message.has(MessagePart.CORRELATION_ID)) {
             byte[] bytes = message.bytes(MessagePart.CORRELATION_ID);
-            String text = message.isCorrelationIdBytes() ? null : text(bytes);
+            String text = message.isCorrelationIdBytes() ? null : Utf8.decodeExactly(bytes);
             fields.put(text == null ? "correlationIdBytes" : "correlationId", text == null ? base64(bytes) : text);
         }
     }
@@ -95,7 +93,7 @@ final class MessageExportDecoder {
     /** Returns null if the body is malformed. */
     private static Object decodeBody(BodyKind kind, byte[] bytes) {
         return switch (kind) {
-            case TEXT -> text(bytes);
+            case TEXT -> Utf8.decodeExactly(bytes);
             case BYTES, OBJECT -> base64(bytes);
             case MAP -> TypedValueExportDecoder.named(bytes);
             case STREAM -> TypedValueExportDecoder.unnamed(bytes);
@@ -112,10 +110,5 @@ final class MessageExportDecoder {
 
     private static String base64(byte[] bytes) {
         return Base64.getEncoder().encodeToString(bytes);
-    }
-
-    /** Decodes UTF-8, or returns null if the bytes are malformed. */
-    static String text(byte[] bytes) {
-        return Utf8.decodeExactly(bytes);
     }
 }

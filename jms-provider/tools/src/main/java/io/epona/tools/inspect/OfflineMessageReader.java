@@ -6,6 +6,7 @@ import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalSegment;
+import io.epona.journal.segment.JournalRecordFormat;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,8 +24,7 @@ import java.util.TreeMap;
  */
 public final class OfflineMessageReader implements Closeable {
     private static final int OPEN_LIMIT = 32;
-    private static final int TYPE_OFFSET = 8;
-    private static final int BODY = RawJournalSegmentReader.RECORD_HEADER_LENGTH;
+    private static final int BODY = JournalRecordFormat.HEADER_LENGTH;
     private static final long RUN_CACHE_LENGTH = 16 * 1024 * 1024;
 
     private final Path directory;
@@ -32,7 +32,6 @@ public final class OfflineMessageReader implements Closeable {
     private final Map<Long, RawJournalSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
     private final NioBuffer buffer = new NioBuffer();
     private final JournalMessageRecord stored = new JournalMessageRecord();
-    private final MessageExportDecoder reader = new MessageExportDecoder();
     /** The messages of runs, by the run's position and their number. */
     private final Map<Long, Map<Long, StoredMessage>> runs = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
 
@@ -59,7 +58,7 @@ public final class OfflineMessageReader implements Closeable {
         ByteBuffer record;
         try {
             RawJournalSegmentReader file = file(segments.floorEntry(position).getValue());
-            record = file.record(file.journalId(), position);
+            record = file.record(file.header().journalId(), position);
             if (record == null) {
                 return salvage(file.unverifiedRecord(position), number);
             }
@@ -67,7 +66,7 @@ public final class OfflineMessageReader implements Closeable {
             return null;
         }
         buffer.wrap(record);
-        int type = record.getShort(TYPE_OFFSET);
+        int type = JournalRecordFormat.type(buffer, 0);
         if (type == HistoryArchivedDecoder.TEMPLATE_ID) {
             return decode(readRun(position).get(number));
         }
@@ -107,7 +106,7 @@ public final class OfflineMessageReader implements Closeable {
 
     /** Decodes a message that is in memory, with the same result as {@link #message}. */
     public Map<String, Object> decode(StoredMessage message) {
-        return message.isIntact() ? reader.read(message.buffer(), message.offset(), message.length()) : Map.of();
+        return message.isIntact() ? MessageExportDecoder.read(message.decode()) : Map.of();
     }
 
     private RawJournalSegmentReader file(JournalSegment segment) throws IOException {

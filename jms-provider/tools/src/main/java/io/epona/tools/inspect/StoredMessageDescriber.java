@@ -2,6 +2,7 @@ package io.epona.tools.inspect;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.compression.CompressedBody;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
@@ -9,7 +10,6 @@ import io.epona.protocol.wire.DestinationKind;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.agrona.DirectBuffer;
 
 /** Describes a stored message: its headers, and the kind and size of its body. */
 final class StoredMessageDescriber {
@@ -19,17 +19,15 @@ final class StoredMessageDescriber {
         this.withBodies = withBodies;
     }
 
-    Map<String, Object> describe(DirectBuffer buffer, int offset, int length) {
-        EncodedMessage message = EncodedMessage.of(buffer, offset, length);
+    Map<String, Object> describe(StoredMessage stored) {
+        EncodedMessage message = stored.decode();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put(
                 "destinationKind",
                 DestinationKind.get((short) message.destinationKind()).name());
         fields.put("persistent", message.isPersistent());
         fields.put("priority", (long) message.priority());
-        putIf(message.hasTimestamp(), fields, "timestampMs", message.timestampMs());
-        putIf(message.expirationMs() != 0, fields, "expirationMs", message.expirationMs());
-        putIf(message.deliveryTimeMs() != 0, fields, "deliveryTimeMs", message.deliveryTimeMs());
+        NumericHeader.putAll(message, NumericHeader::dumpName, fields);
         fields.put("destination", message.text(MessagePart.DESTINATION));
         putIf(message.has(MessagePart.MESSAGE_ID), fields, "messageId", message.text(MessagePart.MESSAGE_ID));
         String correlationId = text(message.bytes(MessagePart.CORRELATION_ID), !message.isCorrelationIdBytes());
@@ -40,11 +38,11 @@ final class StoredMessageDescriber {
         fields.put("bodyKind", BodyKind.get((short) message.bodyKind()).name());
         int storedLength = message.length(MessagePart.BODY);
         int plainLength = message.isCompressed()
-                ? CompressedBody.declaredLength(buffer, message.offset(MessagePart.BODY), storedLength)
+                ? CompressedBody.declaredLength(message.buffer(), message.offset(MessagePart.BODY), storedLength)
                 : storedLength;
         fields.put("bodyLength", (long) plainLength);
         putIf(message.isCompressed(), fields, "compressedLength", (long) storedLength);
-        fields.put("length", (long) length);
+        fields.put("length", (long) stored.length());
         if (withBodies && message.has(MessagePart.BODY)) {
             byte[] body = message.plainBody();
             if (body == null) {

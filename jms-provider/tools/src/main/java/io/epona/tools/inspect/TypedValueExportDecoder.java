@@ -1,17 +1,14 @@
 package io.epona.tools.inspect;
 
-import io.epona.buffer.NioBuffer;
+import io.epona.broker.message.TypedValue;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.ValueKind;
-import io.epona.protocol.wire.ValuesDecoder;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Decodes properties and map and stream bodies into typed values such as {@code {"int": 5}}. The input is untrusted.
@@ -45,29 +42,22 @@ final class TypedValueExportDecoder {
     }
 
     private static List<Entry> entries(byte[] encoded) {
+        List<TypedValue> values = TypedValue.decodeAll(encoded);
+        if (values == null || values.size() > Protocol.MAX_GROUP_COUNT) {
+            return null;
+        }
         try {
-            NioBuffer buffer = new NioBuffer();
-            buffer.wrap(encoded);
-            ValuesDecoder decoder = new ValuesDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
-            List<Entry> entries = new ArrayList<>();
-            for (ValuesDecoder.EntriesDecoder entry : decoder.entries()) {
-                ValueKind kind = ValueKind.get(entry.kindRaw());
-                long bits = entry.bits();
-                byte[] name = new byte[Objects.checkIndex(entry.nameLength(), Protocol.MAX_TEXT_LENGTH + 1)];
-                entry.getName(name, 0, name.length);
-                byte[] content = new byte[Objects.checkIndex(entry.contentLength(), encoded.length)];
-                entry.getContent(content, 0, content.length);
-                entries.add(new Entry(requireText(name), value(kind, bits, content)));
-            }
-            return decoder.limit() == encoded.length && entries.size() <= Protocol.MAX_GROUP_COUNT ? entries : null;
-        } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException e) {
+            return values.stream()
+                    .map(each -> new Entry(requireText(each.name()), value(each.kind(), each.bits(), each.content())))
+                    .toList();
+        } catch (IllegalArgumentException e) {
             // Malformed values from a faulty client are kept unchanged.
             return null;
         }
     }
 
     private static String requireText(byte[] bytes) {
-        String text = MessageExportDecoder.text(bytes);
+        String text = Utf8.decodeExactly(bytes);
         if (text == null) {
             throw new IllegalArgumentException("text is not UTF-8: length=" + bytes.length);
         }

@@ -1,10 +1,10 @@
 package io.epona.tools.offline;
 
 import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.logging.FileErrors;
 import io.epona.tools.inspect.RawJournalSegmentReader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,8 +25,6 @@ import java.util.stream.Stream;
  * read. Used once, by one thread.
  */
 public final class DamagedJournalAssembler {
-    private static final Pattern FILE_NAME = Pattern.compile("[0-9a-f]{16}\\.epj");
-    private static final int HEX_LENGTH = 16;
     private static final long MAX_SEGMENT_LENGTH = 1L << 30;
     private static final long MAX_GAP_LENGTH = 1L << 40;
 
@@ -69,8 +66,8 @@ public final class DamagedJournalAssembler {
         try (Stream<Path> list = Files.list(source)) {
             for (Path file : list.sorted().toList()) {
                 String name = file.getFileName().toString();
-                if (FILE_NAME.matcher(name).matches()) {
-                    files.put(Long.parseUnsignedLong(name.substring(0, HEX_LENGTH), HEX_LENGTH), file);
+                if (SegmentHeader.isFileName(name)) {
+                    files.put(SegmentHeader.basePosition(name), file);
                 }
             }
         }
@@ -88,11 +85,10 @@ public final class DamagedJournalAssembler {
         Map<Long, Long> votes = new TreeMap<>();
         for (Map.Entry<Long, Path> file : files.entrySet()) {
             try (RawJournalSegmentReader segment = RawJournalSegmentReader.open(file.getValue(), file.getKey())) {
-                if (segment.isHeaderIntact()) {
-                    votes.merge(segment.journalId(), 1L, Long::sum);
-                } else if (holdsRecords(segment, segment.journalId())) {
-                    // The damage is elsewhere in the header: with a wrong id no record would be valid.
-                    votes.merge(segment.journalId(), 1L, Long::sum);
+                long id = segment.header().journalId();
+                // A damaged header may still have the right id: with a wrong one no record would be valid.
+                if (segment.isHeaderIntact() || holdsRecords(segment, id)) {
+                    votes.merge(id, 1L, Long::sum);
                 }
             }
         }
@@ -124,13 +120,13 @@ public final class DamagedJournalAssembler {
         TreeMap<Long, Path> misnamed = new TreeMap<>();
         for (Map.Entry<Long, Path> file : Map.copyOf(files).entrySet()) {
             try (RawJournalSegmentReader segment = RawJournalSegmentReader.open(file.getValue(), file.getKey())) {
-                if (segment.isHeaderIntact() && segment.journalId() != journalId) {
+                if (segment.isHeaderIntact() && segment.header().journalId() != journalId) {
                     files.remove(file.getKey());
                     report("segment belongs to another journal, left out", file.getKey(), file.getKey());
-                } else if (segment.isHeaderIntact() && segment.headerBase() != file.getKey()) {
+                } else if (segment.isHeaderIntact() && segment.header().basePosition() != file.getKey()) {
                     files.remove(file.getKey());
-                    misnamed.put(segment.headerBase(), file.getValue());
-                    String name = name(segment.headerBase());
+                    misnamed.put(segment.header().basePosition(), file.getValue());
+                    String name = SegmentHeader.fileName(segment.header().basePosition());
                     report("segment file has the wrong name: expected=" + name, file.getKey(), file.getKey());
                 }
             }
@@ -145,18 +141,14 @@ public final class DamagedJournalAssembler {
         }
         long base = files.lastKey();
         try (RawJournalSegmentReader segment = RawJournalSegmentReader.open(files.get(base), base)) {
-            if (segment.isHeaderIntact() && !segment.hasBegun()) {
+            if (segment.isHeaderIntact() && !segment.header().hasBegun()) {
                 files.remove(base);
             }
         }
     }
 
-    private static String name(long base) {
-        return String.format("%016x.epj", base);
-    }
-
     private void report(String reason, long base, long end) {
-        damages.add(new JournalDamagedRange(reason, name(base), 0, base, end));
+        damages.add(new JournalDamagedRange(reason, SegmentHeader.fileName(base), 0, base, end));
     }
 
     private void stage(long base, Path file, RawJournalSegmentReader segment) throws IOException {
@@ -169,24 +161,21 @@ public final class DamagedJournalAssembler {
         if (!isFirst && base > previousBase + previousLength) {
             fillGap(previousBase + previousLength, base);
         }
-        int length = segment.isHeaderIntact() ? segment.segmentLength() : guessLength(segment, base, next);
+        int length = segment.isHeaderIntact() ? segment.header().segmentLength() : guessLength(segment, base, next);
         boolean isOverlong = next != null && base + length > next;
         if (isOverlong) {
             length = (int) (next - base);
         }
-        long previousEnd = isFirst ? segment.previousEnd() : previousEnd(segment, base);
-        boolean isContinued = isFirst || previousEnd == segment.previousEnd();
-        Path staged = staging.resolve(name(base));
+        long previousEnd = isFirst ? segment.header().previousEnd() : previousEnd(segment, base);
+        boolean isContinued = isFirst || previousEnd == segment.header().previousEnd();
+        Path staged = staging.resolve(SegmentHeader.fileName(base));
         if (segment.isHeaderIntact() && !isOverlong && isContinued) {
             link(staged, file);
         } else {
             String was = segment.isHeaderIntact() ? "is inconsistent with the other segments" : "is damaged";
-            report(
-                    "segment header " + was + ", rebuilt: length=" + length,
-                    base,
-                    base + RawJournalSegmentReader.HEADER_LENGTH);
+            report("segment header " + was + ", rebuilt: length=" + length, base, base + SegmentHeader.LENGTH);
             Files.copy(file, staged);
-            overwriteHeader(staged, segment.rebuiltHeader(journalId, length, isFirst ? base : previousEnd));
+            overwriteHeader(staged, rebuild(segment.header(), base, length, isFirst ? base : previousEnd));
         }
         previousBase = base;
         previousLength = length;
@@ -194,11 +183,16 @@ public final class DamagedJournalAssembler {
         isPreviousMissing = false;
     }
 
+    /** Builds a valid header from a damaged one. It declares only the data before this segment as synced. */
+    private SegmentHeader rebuild(SegmentHeader found, long base, int length, long previousEnd) {
+        return new SegmentHeader(journalId, base, previousEnd, base, found.createdMs(), length, found.formerBase());
+    }
+
     private static int guessLength(RawJournalSegmentReader segment, long base, Long next) {
         long fileLength = (segment.length() + RawJournalSegmentReader.LENGTH_UNIT - 1)
                 / RawJournalSegmentReader.LENGTH_UNIT
                 * RawJournalSegmentReader.LENGTH_UNIT;
-        long said = segment.segmentLength();
+        long said = segment.header().segmentLength();
         boolean isPlausible =
                 said >= fileLength && said <= MAX_SEGMENT_LENGTH && said % RawJournalSegmentReader.LENGTH_UNIT == 0;
         long length = isPlausible && (next == null || base + said <= next) ? said : fileLength;
@@ -208,7 +202,7 @@ public final class DamagedJournalAssembler {
 
     /** The end of the previous segment's records: from the header if that is trustworthy, otherwise by scanning. */
     private long previousEnd(RawJournalSegmentReader segment, long base) throws IOException {
-        long said = segment.previousEnd();
+        long said = segment.header().previousEnd();
         boolean isPossible = said >= previousFirstRecord && said <= base;
         if (isPossible && segment.isHeaderIntact()) {
             return said;
@@ -222,35 +216,36 @@ public final class DamagedJournalAssembler {
             return base;
         }
         try (RawJournalSegmentReader previous =
-                RawJournalSegmentReader.open(staging.resolve(name(previousBase)), previousBase)) {
+                RawJournalSegmentReader.open(staging.resolve(SegmentHeader.fileName(previousBase)), previousBase)) {
             return previous.recordsEnd(journalId);
         }
     }
 
     private void fillGap(long from, long to) throws IOException {
         if (to - from > MAX_GAP_LENGTH || (to - from) % RawJournalSegmentReader.LENGTH_UNIT != 0) {
-            throw new IOException("gap between segments is implausible: directory=" + source + " from=" + name(from)
-                    + " to=" + name(to));
+            throw new IOException("gap between segments is implausible: directory=" + source + " from="
+                    + SegmentHeader.fileName(from) + " to=" + SegmentHeader.fileName(to));
         }
         long base = from;
         while (base < to) {
             int length = (int) Math.min(to - base, MAX_SEGMENT_LENGTH);
             long end = previousRecordsEnd(base);
-            Path staged = staging.resolve(name(base));
-            byte[] header = RawJournalSegmentReader.header(journalId, base, length, end);
-            FileErrors.naming("write", staged, () -> Files.write(staged, header));
-            missing.add(name(base));
+            Path staged = staging.resolve(SegmentHeader.fileName(base));
+            SegmentHeader header = new SegmentHeader(journalId, base, end, base, 0, length, SegmentHeader.NO_FORMER);
+            FileErrors.naming(
+                    "write", staged, () -> Files.write(staged, header.encode().array()));
+            missing.add(SegmentHeader.fileName(base));
             previousBase = base;
             previousLength = length;
-            previousFirstRecord = base + RawJournalSegmentReader.HEADER_LENGTH;
+            previousFirstRecord = base + SegmentHeader.LENGTH;
             isPreviousMissing = true;
             base += length;
         }
     }
 
-    private static void overwriteHeader(Path file, byte[] header) throws IOException {
+    private static void overwriteHeader(Path file, SegmentHeader header) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.wrap(header), 0);
+            channel.write(header.encode(), 0);
         }
     }
 

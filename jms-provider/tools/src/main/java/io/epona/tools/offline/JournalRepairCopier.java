@@ -1,5 +1,6 @@
 package io.epona.tools.offline;
 
+import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.store.ExpectedJournalStart;
 import io.epona.broker.store.JournalEffectWriter;
@@ -151,8 +152,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         return view.endsGroup()
                 && !leftOut.isEmpty()
                 && leftOut.contains(new SubscriptionCreatedDecoder()
-                        .wrapAndApplyHeader(
-                                view.buffer(), view.offset(), new io.epona.broker.effects.MessageHeaderDecoder())
+                        .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder())
                         .queue());
     }
 
@@ -165,18 +165,8 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     }
 
     @Override
-    public void onBatch(JournalRecordView view, long syncedPosition) {
-        // The copy has its own batches.
-    }
-
-    @Override
     public void onDamage(JournalDamagedRange damage) {
-        // Damaged records are omitted.
-    }
-
-    @Override
-    public void onLost(JournalRecordView view, boolean isIntact) {
-        // The records of an incomplete group are omitted.
+        // Damaged records are omitted, and so is the rest of their group.
     }
 
     /** Syncs and closes the copy. */

@@ -11,6 +11,7 @@ import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageEncoder;
 import io.epona.protocol.wire.MessageFlagsEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.tools.inspect.NumericHeader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -122,10 +123,10 @@ public final class MessageImportEncoder {
         encoder.priority((short) fields.number("priority", DEFAULT_PRIORITY, MAX_PRIORITY))
                 .bodyKind(kind)
                 .destinationKind(kindOf(sentTo))
-                .replyToKind(kindOf(replyTo))
-                .timestampMs(fields.number("timestamp", 0))
-                .expirationMs(fields.number("expiration", 0))
-                .deliveryTimeMs(fields.number("deliveryTime", 0));
+                .replyToKind(kindOf(replyTo));
+        for (NumericHeader header : NumericHeader.values()) {
+            header.encode(encoder, fields.number(header.exportName(), 0));
+        }
         if (kind == BodyKind.NULL_VAL) {
             buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte)
                     Integer.parseInt(kindName));

@@ -1,19 +1,16 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.history.HistoryRun;
 import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.history.RetainedDestination;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryAttributes;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.store.HistoryRunRecord;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
 import io.epona.broker.store.JournalMessageRecord;
 import io.epona.journal.JournalRecordView;
 import java.util.HashMap;
@@ -76,8 +73,7 @@ public final class RetainedMessageIndex {
     }
 
     private void addOriginal(long position) {
-        DestinationUri destination =
-                DestinationUri.of(EncodedMessage.of(record.buffer(), record.offset(), record.length()));
+        DestinationUri destination = DestinationUri.of(record.stored().decode());
         if (!destinations.contains(destination)) {
             return;
         } else if (record.transaction() == 0) {
@@ -89,10 +85,8 @@ public final class RetainedMessageIndex {
     }
 
     private void addRun(JournalRecordView view) {
-        HistoryArchivedDecoder effect = new HistoryArchivedDecoder()
-                .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
-        RetainedDestination retained = state.history().archive().find((int) effect.destination());
-        HistoryRun current = retained == null ? null : retained.runAfter(effect.last() - 1);
+        RetainedDestination retained = state.history().archive().find(run.destination());
+        HistoryRun current = retained == null ? null : retained.runAfter(run.last() - 1);
         if (current == null || current.position() != view.position()) {
             return;
         }
@@ -100,10 +94,7 @@ public final class RetainedMessageIndex {
         while (destinations.contains(destination) && run.next()) {
             if (run.number() > retained.start()) {
                 add(run.number(), destination, view.position());
-                StoredMessage message = run.message();
-                if (run.dueMs()
-                        != EncodedMessage.of(message.buffer(), message.offset(), message.length())
-                                .dueMs()) {
+                if (run.dueMs() != run.message().decode().dueMs()) {
                     archivedDuesMs.put(run.number(), run.dueMs());
                 }
             }

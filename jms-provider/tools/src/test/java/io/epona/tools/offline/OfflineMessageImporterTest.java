@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
+import io.epona.broker.store.CronScheduleRecordEncoder;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalDamagedRange;
@@ -15,14 +17,17 @@ import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.protocol.Durability;
 import io.epona.tools.inspect.JournalContentSummary;
 import io.epona.tools.inspect.JournalEffectDescriber;
+import io.epona.tools.inspect.JournalEffectDescription;
 import io.epona.tools.inspect.OfflineMessageReader;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
 import io.epona.tools.transfer.MessageImportEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
@@ -156,15 +161,34 @@ class OfflineMessageImporterTest {
         }
     }
 
+    @Test
+    void shouldDescribeAScheduleThatHasProperties() throws Exception {
+        JournalConfig config = JournalConfig.builder(directory).build();
+        try (BlockingJournalWriter output = BlockingJournalWriter.open(config, view -> {})) {
+            JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
+            effects.open(output.journal());
+            Map<String, String> properties = Map.of("region", "north", "kind", "daily");
+            new CronScheduleRecordEncoder(effects)
+                    .created(
+                            new CronScheduleRecordEncoder.ScheduleFields(
+                                    7, true, "report", "0 6 * * *", "UTC", "jobs", properties, "run"),
+                            true);
+        }
+
+        List<JournalEffectDescription> found = new ArrayList<>();
+        JournalEffectDescriber describer = new JournalEffectDescriber(false);
+        BlockingJournalWriter.open(config, view -> found.addAll(describer.describe(view)))
+                .close();
+
+        Map<String, Object> fields =
+                Map.of("schedule", 7L, "name", "report", "cron", "0 6 * * *", "zone", "UTC", "destination", "jobs");
+        assertEquals(List.of(new JournalEffectDescription("ScheduleCreated", fields)), found);
+    }
+
     private record Tally(JournalContentSummary content, JournalEffectDescriber reader) implements JournalVisitor {
         @Override
         public void onRecord(JournalRecordView view) {
             content.addAll(reader.describe(view), view);
-        }
-
-        @Override
-        public void onBatch(JournalRecordView view, long syncedPosition) {
-            // Irrelevant to messages.
         }
 
         @Override

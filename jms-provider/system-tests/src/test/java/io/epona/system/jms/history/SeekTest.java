@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.effects.ProducerAdvancedDecoder;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.tools.inspect.JournalContentSummary;
-import io.epona.tools.inspect.JournalEffectDescriber;
 import io.epona.tools.offline.JournalRepairCopier;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -147,8 +147,7 @@ class SeekTest extends HistoryFixture {
         stopBroker();
         List<Long> ends = new ArrayList<>();
         read(view -> {
-            if (view.endsGroup()
-                    && (!ends.isEmpty() || JournalEffectDescriber.typeName(view).equals("ProducerAdvanced"))) {
+            if (view.endsGroup() && (!ends.isEmpty() || view.type() == ProducerAdvancedDecoder.TEMPLATE_ID)) {
                 ends.add(view.position());
             }
         });
