@@ -8,10 +8,8 @@ import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.NewDirectoryCheck;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.tools.backup.BackupDirectoryLock;
 import io.epona.tools.backup.BackupReader;
 import io.epona.tools.backup.BackupSummary;
@@ -37,21 +35,18 @@ import picocli.CommandLine.Spec;
 /** {@code epona backup}: takes or verifies a backup. */
 @Command(
         name = "backup",
-        sortOptions = false,
         description = {
             "Take a consistent, verified backup of a running broker or cluster.",
             "If the directory has an earlier one, only the changes are copied, and it is replaced once the new one is"
                     + " complete."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the backup is complete and intact",
             "1:failed, and an earlier backup is unchanged; or, with --verify, damaged",
             "2:usage error",
             "4:complete and intact, but the broker's data is inconsistent; see standard error"
         })
-public final class BackupCommand implements Callable<Integer>, VerboseCommand {
+public final class BackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -65,13 +60,7 @@ public final class BackupCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JMSException {
-        options.applyLogging();
         BackupProgressPrinter printer = new BackupProgressPrinter(spec.commandLine(), options.isJson());
         try {
             return isOnlyVerified ? verify(printer) : backUp(printer);

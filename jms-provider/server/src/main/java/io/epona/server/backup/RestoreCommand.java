@@ -1,11 +1,8 @@
 package io.epona.server.backup;
 
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.NewDirectoryCheck;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.tools.backup.DataDirectoryRestore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,22 +18,19 @@ import picocli.CommandLine.Spec;
 /** {@code epona restore}: makes a data directory from a backup. */
 @Command(
         name = "restore",
-        sortOptions = false,
         description = {
             "Verify a backup, and make a data directory from it. Nothing is overwritten.",
             "For a new cluster, restore on one node, and start all nodes, the others with empty directories.",
             "The restored broker has a new identity, so its backups need a new directory.",
             "Shut down the original permanently first, or both would deliver the same messages."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:restored",
             "1:not restored; see standard error",
             "2:usage error",
             "4:restored, but the original's data was inconsistent; see standard error"
         })
-public final class RestoreCommand implements Callable<Integer>, VerboseCommand {
+public final class RestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -57,13 +51,7 @@ public final class RestoreCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException {
-        log.apply(LogLevel.WARN);
         NewDirectoryCheck.rejectMisread(data);
         BackupProgressPrinter printer = new BackupProgressPrinter(spec.commandLine(), isJson);
         try {

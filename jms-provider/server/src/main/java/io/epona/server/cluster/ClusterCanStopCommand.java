@@ -5,9 +5,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.monitor.ClusterHealthFindings;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -24,18 +22,15 @@ import picocli.CommandLine.Parameters;
 /** Checks whether the cluster keeps its quorum without a node, and whether that node could start again. */
 @Command(
         name = "can-stop",
-        sortOptions = false,
         description =
                 "Check with the leader whether the cluster keeps its quorum if a node stops now, and the node could start again.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the node can stop",
             "1:no leader responds",
             "2:usage error, or no such node",
             "4:the cluster would lose its quorum, or the node has an invalid file"
         })
-final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
+final class ClusterCanStopCommand implements Callable<Integer> {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A node checks its files twice a second, and the leader polls it as often. */
@@ -48,13 +43,7 @@ final class ClusterCanStopCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         ClusterView view;
         try (EponaAdmin admin = options.connect()) {
             view = readFreshView(admin);

@@ -7,9 +7,7 @@ import io.epona.server.monitor.ClusterStatusJsonFields;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -32,16 +30,13 @@ import picocli.CommandLine.Spec;
 /** Prints a node's view of its cluster. */
 @Command(
         name = "status",
-        sortOptions = false,
         description = {
             "Show the leader, the active effects version, and the highest version that each node supports.",
             "With --url, queries the leader for each node's role, replication lag in bytes, silence and problems.",
             "With --data, or with neither --url nor EPONA_URL, queries the local node."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:the cluster has a leader", "1:no leader, or the node is not running", "2:usage error"})
-final class ClusterStatusCommand implements Callable<Integer>, VerboseCommand {
+final class ClusterStatusCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
@@ -58,13 +53,7 @@ final class ClusterStatusCommand implements Callable<Integer>, VerboseCommand {
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         ParseResult given = spec.commandLine().getParseResult();
         boolean isRemote = given.hasMatchedOption("--url")
                 || given.hasMatchedOption("--user")

@@ -6,10 +6,8 @@ import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DefinitionsPlan;
@@ -35,19 +33,16 @@ import picocli.CommandLine.Spec;
 /** Gives a running broker the definitions of a file. */
 @Command(
         name = "apply",
-        sortOptions = false,
         description = {
             "Create or update the destinations, durable subscriptions and schedules of a JSON file.",
             "What the file does not mention stays as it is. Nothing changes if the file is invalid or has a conflict."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the broker has the definitions; with --dry-run, the file is valid and has no conflict",
             "1:the file is invalid or has a conflict, or a change failed",
             "2:usage error"
         })
-final class DefinitionsApplyCommand implements Callable<Integer>, VerboseCommand {
+final class DefinitionsApplyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -64,13 +59,7 @@ final class DefinitionsApplyCommand implements Callable<Integer>, VerboseCommand
     private AdminCommandOptions options;
 
     @Override
-    public boolean isVerbose() {
-        return options.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        options.applyLogging();
         BrokerDefinitions wanted = readFile();
         BrokerLoginOptions broker = options.broker();
         try (BrokerDefinitionsClient client =

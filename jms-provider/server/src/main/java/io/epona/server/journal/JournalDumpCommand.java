@@ -3,14 +3,11 @@ package io.epona.server.journal;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.TypoCorrection;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.tools.inspect.JournalEffectDescriber;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,16 +25,13 @@ import picocli.CommandLine.Spec;
 /** Prints the records of a journal. */
 @Command(
         name = "dump",
-        sortOptions = false,
         description = "Print one line per record, with its position, timestamp, type and fields.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all records printed (a torn tail is not an error)",
             "1:failed, or the journal is damaged and only the intact records were printed",
             "2:usage error"
         })
-final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
+final class JournalDumpCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -64,13 +58,7 @@ final class JournalDumpCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        log.apply(LogLevel.WARN);
         JournalEffectDescriber describer = new JournalEffectDescriber(withBodies);
         checkTypes(describer);
         PrintWriter err = spec.commandLine().getErr();

@@ -3,13 +3,10 @@ package io.epona.server.journal;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.inspect.IntactJournalGroupReader;
 import java.io.IOException;
@@ -23,16 +20,13 @@ import picocli.CommandLine.Spec;
 /** Prints journal statistics. */
 @Command(
         name = "stats",
-        sortOptions = false,
         description = "Show segment counts, records per type, messages per queue, and the live share of the journal.",
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:all records counted (a torn tail is not an error)",
             "1:failed, or the journal is damaged and only the intact records were counted",
             "2:usage error"
         })
-final class JournalStatsCommand implements Callable<Integer>, VerboseCommand {
+final class JournalStatsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -43,13 +37,7 @@ final class JournalStatsCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        log.apply(LogLevel.WARN);
         ReadOnlyJournalInspector inspection = source.open();
         PrintWriter err = spec.commandLine().getErr();
         JournalScanProgress progress = new JournalScanProgress(err, inspection);

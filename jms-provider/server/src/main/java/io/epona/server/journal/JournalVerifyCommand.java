@@ -6,14 +6,11 @@ import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CliStandardStreams;
-import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.shell.VerboseCommand;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.inspect.IntactJournalGroupReader;
 import io.epona.tools.inspect.OfflineConsistencyCheck;
@@ -33,20 +30,17 @@ import picocli.CommandLine.Spec;
 /** Verifies a journal. */
 @Command(
         name = "verify",
-        sortOptions = false,
         description = {
             "Verify every checksum in a journal, and report each damaged region with the data that it affects.",
             "Then runs recovery in read-only mode and audits the result.",
             "A torn tail (an incomplete last write) does not count as damage."
         },
-        versionProvider = CliVersionProvider.class,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:no durable data is damaged",
             "1:data is damaged or missing, or the journal could not be read",
             "2:usage error"
         })
-final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
+final class JournalVerifyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -57,13 +51,7 @@ final class JournalVerifyCommand implements Callable<Integer>, VerboseCommand {
     private CliLoggingOptions log;
 
     @Override
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
-    @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        log.apply(LogLevel.WARN);
         try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
             return verify(out);
         }

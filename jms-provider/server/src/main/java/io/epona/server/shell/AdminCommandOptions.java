@@ -1,7 +1,6 @@
 package io.epona.server.shell;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -53,17 +52,8 @@ public final class AdminCommandOptions {
         return CliStandardStreams.of(command).bufferedOut();
     }
 
-    public boolean isVerbose() {
-        return log.isVerbose();
-    }
-
     public BrokerLoginOptions broker() {
         return broker;
-    }
-
-    /** Applies the logging options. Call this first. */
-    public void applyLogging() {
-        log.apply(LogLevel.WARN);
     }
 
     /** Connects. The caller closes the connection. */
