@@ -245,6 +245,11 @@ public final class BrokerBuilder {
         return Optional.ofNullable(users);
     }
 
+    /** @throws IllegalArgumentException if the settings for users and permissions contradict each other */
+    Optional<UserAndPermissionFiles> accessFiles() {
+        return UserAndPermissionFiles.of(users(), rights().orElse(null), anonymous());
+    }
+
     Optional<Path> rights() {
         return Optional.ofNullable(rights);
     }

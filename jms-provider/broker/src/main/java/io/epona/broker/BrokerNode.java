@@ -58,7 +58,7 @@ public final class BrokerNode implements AutoCloseable {
     private void openFiles() {
         try {
             List<Supplier<String>> checks = settings.reloadChecks(settings.tlsContext());
-            users.start(settings);
+            users.start(settings.accessFiles());
             replica.consensus()
                     .reportReloadErrors(() -> ReloadErrorMonitor.join(
                             users.error(), checks.stream().map(Supplier::get).toList()));

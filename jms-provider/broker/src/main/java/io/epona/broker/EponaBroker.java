@@ -119,7 +119,8 @@ public final class EponaBroker implements AutoCloseable {
                 core.attach(settings.replica().consensus());
             }
             if (access != null) {
-                access.start(core);
+                core.setReloader(access::reloadOnRequest);
+                access.start(core::changeUsers);
             }
             core.setReloadErrors(() -> reloadErrors.errors(access == null ? "" : access.error()));
             transport.start(core);
@@ -214,7 +215,7 @@ public final class EponaBroker implements AutoCloseable {
 
     private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
         try {
-            return UserAndPermissionFiles.of(settings)
+            return settings.accessFiles()
                     .map(files -> new UsersAndPermissionsReloader(files, settings::nodeUsers, transport))
                     .orElse(null);
         } catch (IllegalArgumentException e) {

@@ -33,9 +33,9 @@ final class FollowerAccessControl implements AutoCloseable {
     private List<Object> readStamp;
     private List<Object> seenStamp;
 
-    /** @throws IllegalArgumentException if the settings or the files are invalid */
-    synchronized void start(BrokerBuilder settings) {
-        files = UserAndPermissionFiles.of(settings).orElse(null);
+    /** @throws IllegalArgumentException if the files are invalid */
+    synchronized void start(Optional<UserAndPermissionFiles> configured) {
+        files = configured.orElse(null);
         if (files == null) {
             users = Users.none();
             return;

@@ -30,16 +30,14 @@ record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowe
      *
      * @throws IllegalArgumentException if other settings need one
      */
-    static Optional<UserAndPermissionFiles> of(BrokerBuilder settings) {
-        Path rights = settings.rights().orElse(null);
-        if (settings.users().isEmpty() && settings.anonymous().equals(Optional.of(false))) {
+    static Optional<UserAndPermissionFiles> of(Optional<Path> users, Path rights, Optional<Boolean> anonymous) {
+        if (users.isEmpty() && anonymous.equals(Optional.of(false))) {
             throw new IllegalArgumentException("no client could connect: anonymous=false and no users file");
-        } else if (settings.users().isEmpty() && rights != null) {
+        } else if (users.isEmpty() && rights != null) {
             throw new IllegalArgumentException("a permissions file requires a users file: rights=" + rights);
         }
-        return settings.users()
-                .map(users -> new UserAndPermissionFiles(
-                        users, rights, settings.anonymous().orElse(false)));
+        return users
+                .map(file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false)));
     }
 
     /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */

@@ -1,6 +1,5 @@
 package io.epona.broker;
 
-import io.epona.broker.core.BrokerCore;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.users.PermissionChangeAuditor;
 import io.epona.broker.users.SecurityAuditLog;
@@ -43,7 +42,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
     });
     private volatile Users users;
     private volatile String error = "";
-    private BrokerCore core;
+    private Consumer<Users> onChange;
     /** The files' stamp at the last read. */
     private List<Object> readStamp;
     /** The files' stamp at the last poll. */
@@ -82,10 +81,9 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
         return error;
     }
 
-    /** Starts applying changes to the core. */
-    synchronized void start(BrokerCore started) {
-        core = started;
-        core.setReloader(this::reloadOnRequest);
+    /** Starts polling the files. The listener runs on the event loop. */
+    synchronized void start(Consumer<Users> listener) {
+        onChange = listener;
         thread.scheduleWithFixedDelay(this::poll, POLL_MS, POLL_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -149,7 +147,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
         loop.schedule(0, () -> {
             // Audit here, because the change takes effect even if the caller has stopped waiting.
             PermissionChangeAuditor.noteChanges(users, read, trigger);
-            core.changeUsers(read);
+            onChange.accept(read);
             users = read;
             isInForce.complete(null);
         });
@@ -157,7 +155,7 @@ final class UsersAndPermissionsReloader implements AutoCloseable {
     }
 
     /** Reloads without blocking the caller. */
-    private void reloadOnRequest(Consumer<String> onEnd) {
+    void reloadOnRequest(Consumer<String> onEnd) {
         thread.execute(() -> onEnd.accept(reload(BY_REQUEST)));
     }
 

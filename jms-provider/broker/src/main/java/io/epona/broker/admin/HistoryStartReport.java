@@ -64,7 +64,7 @@ final class HistoryStartReport implements Report {
     private void add(ReportPageBuilder page, PermissionScope scope) {
         SendDestination destination = page.shows(scope) ? find(scope) : null;
         if (destination != null) {
-            page.add(scope.toString(), (history.oldestStart(destination) + MICROS_PER_MS - 1) / MICROS_PER_MS);
+            page.add(scope.toString(), (history.oldestStart(destination.number(), destination.isQueue(), destination.name()) + MICROS_PER_MS - 1) / MICROS_PER_MS);
         }
     }
 

@@ -69,7 +69,7 @@ public final class MessageHistoryReader {
     /** Rejects a start position from which the history is incomplete, and reports the oldest valid time. */
     public static void requireComplete(MessageHistoryMetadata history, SendDestination source, long after)
             throws RequestRejectedException {
-        require(history, source, after, history.oldestStart(source));
+        require(history, source, after, history.oldestStart(source.number(), source.isQueue(), source.name()));
     }
 
     /** Like {@link #requireComplete}, to continue in a range that was complete: messages since then do not matter. */

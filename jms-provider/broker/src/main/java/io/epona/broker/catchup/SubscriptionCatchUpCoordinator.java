@@ -159,7 +159,7 @@ public final class SubscriptionCatchUpCoordinator {
         }
         SendDestination target = state.destinations().targets().of(topic);
         if (from == Beginning.OLDEST) {
-            return Math.max(after, state.history().oldestStart(target));
+            return Math.max(after, state.history().oldestStart(target.number(), target.isQueue(), target.name()));
         }
         MessageHistoryReader.requireComplete(state.history(), target, after);
         return after;

@@ -227,7 +227,7 @@ public final class SentMessageRouter {
      */
     private void noteGap(SendDestination topic, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
         read(message);
-        boolean isRecorded = encoded.isPersistent() && gaps.onNotJournaled(topic, takeNumber(), endsGroup);
+        boolean isRecorded = encoded.isPersistent() && gaps.onNotJournaled(topic.name(), takeNumber(), endsGroup);
         if (isRecorded && origin != null && !origin.equals(NO_ORIGIN)) {
             effects.producerAdvanced(origin.producerId(), origin.sequence(), endsGroup);
         }

@@ -1,6 +1,5 @@
 package io.epona.broker.history;
 
-import io.epona.broker.destination.SendDestination;
 import io.epona.broker.store.DuplicateSendDetector;
 import io.epona.broker.store.JournalEffectWriter;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +47,8 @@ public final class HistoryGaps {
     }
 
     /** The number of the last message that is missing from a destination's history, or 0. */
-    public long lastMissing(SendDestination destination) {
-        return producers.lastSequence(producerOf(destination.isQueue(), destination.name())) / 2;
+    public long lastMissing(boolean isQueue, byte[] name) {
+        return producers.lastSequence(producerOf(isQueue, name)) / 2;
     }
 
     /**
@@ -58,8 +57,8 @@ public final class HistoryGaps {
      * @param endsGroup false within a transaction
      * @return whether a record was written
      */
-    public boolean onNotJournaled(SendDestination topic, long number, boolean endsGroup) {
-        long producer = producerOf(false, topic.name());
+    public boolean onNotJournaled(byte[] topic, long number, boolean endsGroup) {
+        long producer = producerOf(false, topic);
         if (isOpen(producer)) {
             producers.advance(producer, 2 * number);
             return false;

@@ -1,6 +1,5 @@
 package io.epona.broker.history;
 
-import io.epona.broker.destination.SendDestination;
 import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
@@ -171,8 +170,8 @@ public final class MessageHistoryMetadata implements JournaledState {
     }
 
     /** The lowest message number after which a reader may start, and get every message of this destination. */
-    public long oldestStart(SendDestination destination) {
-        return Math.max(completeAfter(destination.number()), gaps.lastMissing(destination));
+    public long oldestStart(int destination, boolean isQueue, byte[] name) {
+        return Math.max(completeAfter(destination), gaps.lastMissing(isQueue, name));
     }
 
     /** The message number after which the journal still has every message of this destination that it once had. */

@@ -1,6 +1,5 @@
 package io.epona.broker.message;
 
-import io.epona.broker.queue.MessageQueue;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.CompressedBody;
@@ -18,6 +17,7 @@ import org.agrona.DirectBuffer;
  * message at a time without allocating. Not thread-safe.
  */
 public final class EncodedMessage {
+    private static final int MAX_PRIORITY = 9;
     private static final MessagePart[] PARTS = MessagePart.values();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -108,7 +108,7 @@ public final class EncodedMessage {
 
     /** The priority, capped at the highest valid one. */
     public int priority() {
-        return Math.min(MessageQueue.PRIORITIES - 1, decoder.priority());
+        return Math.min(MAX_PRIORITY, decoder.priority());
     }
 
     /** Whether the message has a send timestamp. */
