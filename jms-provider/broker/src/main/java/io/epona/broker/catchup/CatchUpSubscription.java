@@ -1,18 +1,21 @@
 package io.epona.broker.catchup;
 
 import io.epona.broker.delivery.SentMessageRouter;
-import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionFilter;
+import io.epona.broker.destination.Topic;
 import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.store.EncodedMessageCopier;
 import io.epona.broker.store.JournalEffectWriter;
 import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * A subscription that is catching up on its topic's history. It reads the journal in short event loop tasks, and
@@ -43,9 +46,16 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     /** The retry delay when the disk or heap has no room. */
     private static final long ROOM_PAUSE_MS = 1_000;
 
-    private final SubscriptionCatchUpCoordinator owner;
+    private final BrokerEventLoop loop;
+    private final ProducerThrottle throttle;
+    private final SentMessageRouter router;
+    private final JournalEffectWriter effects;
+    private final SubscriptionProgressStore progress;
+    private final EpochClock clock;
+    private final Journal journal;
+    private final Runnable onEnd;
     private final MessageQueue queue;
-    private final SubscriptionDefinition terms;
+    private final Topic topic;
     /** The filter that applies once the subscription has caught up. */
     private final SubscriptionFilter admission;
 
@@ -68,23 +78,38 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private int taskLength = TASK_LENGTH;
     private int count;
 
+    /** @param onEnd called when the subscription has caught up or was deleted */
     CatchUpSubscription(
-            SubscriptionCatchUpCoordinator owner,
             MessageQueue queue,
-            SubscriptionDefinition terms,
-            MessageHistoryReader history) {
-        this.owner = owner;
-        this.othersNs = owner.loop().nanoTime() - OTHERS_NS;
+            Topic topic,
+            boolean hasAgeLimit,
+            MessageHistoryReader history,
+            BrokerEventLoop loop,
+            ProducerThrottle throttle,
+            SentMessageRouter router,
+            JournalEffectWriter effects,
+            SubscriptionProgressStore progress,
+            EpochClock clock,
+            Journal journal,
+            Runnable onEnd) {
+        this.loop = loop;
+        this.throttle = throttle;
+        this.router = router;
+        this.effects = effects;
+        this.progress = progress;
+        this.clock = clock;
+        this.journal = journal;
+        this.onEnd = onEnd;
+        this.othersNs = loop.nanoTime() - OTHERS_NS;
         this.queue = queue;
-        this.terms = terms;
+        this.topic = topic;
         this.history = history;
         history.keepPinned();
-        this.admission = terms.topic().withhold(queue);
-        this.keepsNumbers = !owner.state().destinations().targets().limitsAge(terms.topic())
-                && !hasLaterMessage(queue, history.number());
+        this.admission = topic.withhold(queue);
+        this.keepsNumbers = !hasAgeLimit && !hasLaterMessage(queue, history.number());
         this.isReferring = keepsNumbers && !queue.isDurable();
         this.historyEnd = isReferring ? Long.MAX_VALUE : 0;
-        this.logEnd = owner.log().journal().appendPosition();
+        this.logEnd = journal.appendPosition();
     }
 
     /** A catch-up that started with new message numbers continues with new ones. */
@@ -95,7 +120,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     }
 
     void schedule() {
-        owner.loop().schedule(0, this::run);
+        loop.schedule(0, this::run);
     }
 
     @Override
@@ -113,18 +138,18 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         }
         if (queue.isDiscarded()) {
             end();
-        } else if (queue.isDurable() && owner.throttle().isDiskBusy()) {
-            owner.loop().schedule(DISK_PAUSE_MS, this::run);
-        } else if (owner.throttle().isDiskFull() || !owner.throttle().hasRoomFor(2 * TASK_LENGTH) || !tryChargeHeap()) {
-            owner.loop().schedule(ROOM_PAUSE_MS, this::run);
-        } else if (!owner.throttle().mustWait(this)) {
+        } else if (queue.isDurable() && throttle.isDiskBusy()) {
+            loop.schedule(DISK_PAUSE_MS, this::run);
+        } else if (throttle.isDiskFull() || !throttle.hasRoomFor(2 * TASK_LENGTH) || !tryChargeHeap()) {
+            loop.schedule(ROOM_PAUSE_MS, this::run);
+        } else if (!throttle.mustWait(this)) {
             proceed();
         }
     }
 
     /** A long history must not take the heap that producers need, but a consumer that keeps up is always served. */
     private boolean tryChargeHeap() {
-        HeapBudget heap = owner.throttle().heap();
+        HeapBudget heap = throttle.heap();
         return (queue.messageCount() == 0 || !heap.isNear())
                 && heap.tryChargeBatch(HeapBudget.Use.DRAINING, TASK_LENGTH);
     }
@@ -135,10 +160,10 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         try {
             boolean reachesEnd = history.extend(TASK_LENGTH);
             history.refill(taskLength);
-            owner.state().effects().deferrable(true).run(this::copySome);
+            effects.deferrable(true).run(this::copySome);
             isCaughtUp = reachesEnd && history.isAtEnd();
         } catch (JournalFailedException e) {
-            SubscriptionCatchUpCoordinator.logLoss(queue, e.getMessage());
+            SubscriptionProgressStore.logLoss(queue, e.getMessage());
             isCaughtUp = !e.isDamage() && !history.skipGap();
         }
         if (isCaughtUp) {
@@ -152,20 +177,20 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     }
 
     private void trackOtherAppends() {
-        long added = owner.log().journal().appendPosition() - logEnd;
+        long added = journal.appendPosition() - logEnd;
         if (added > 0) {
-            othersNs = owner.loop().nanoTime();
+            othersNs = loop.nanoTime();
             arrears = Math.min(MAX_ARREARS, arrears + CATCH_UP_FACTOR * added);
         }
     }
 
     private void scheduleNext() {
-        logEnd = owner.log().journal().appendPosition();
+        logEnd = journal.appendPosition();
         arrears = Math.max(0, arrears - taskLength);
         // A subscription that copies messages yields to disk load instead.
-        boolean isPausing = isReferring && arrears == 0 && owner.loop().nanoTime() - othersNs < OTHERS_NS;
+        boolean isPausing = isReferring && arrears == 0 && loop.nanoTime() - othersNs < OTHERS_NS;
         taskLength = isPausing ? SHORT_TASK_LENGTH : TASK_LENGTH;
-        owner.loop().schedule(isPausing ? YIELD_PAUSE_MS : 0, this::run);
+        loop.schedule(isPausing ? YIELD_PAUSE_MS : 0, this::run);
     }
 
     /** Messages up to this number come from history, and are not marked as such in storage. */
@@ -175,14 +200,15 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     /** Switches the subscription to live messages. */
     void switchToLive() {
-        historyEnd = isReferring ? owner.state().publisher().lastNumber() : 0;
-        terms.topic().admit(queue, admission);
+        historyEnd = isReferring ? router.lastNumber() : 0;
+        topic.admit(queue, admission);
         end();
     }
 
     private void end() {
         history.close();
-        owner.end(queue);
+        onEnd.run();
+        progress.clear(SubscriptionCatchUpProgress.CAUGHT_UP, queue);
         // Release the reader: this object stays reachable, because the subscription still queries the history's end.
         history = null;
         notifyWaiters();
@@ -196,7 +222,6 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     /** For a durable subscription, the copies of one task and its progress are one record group. */
     private void copySome() {
-        JournalEffectWriter effects = owner.state().effects();
         count = 0;
         if (!queue.isDurable()) {
             copyAll();
@@ -206,13 +231,13 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             effects.joinNext(this::copyAll);
         } finally {
             // Also if nothing was copied, or the journal is corrupt after the copies: the pin has advanced.
-            owner.recordProgress(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
+            progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
         }
     }
 
     private void copyAll() {
         while (history.next(Long.MAX_VALUE)) {
-            store(history.message(), history.dueMs(owner.nowMs()));
+            store(history.message(), history.dueMs(clock.time()));
             count++;
         }
     }
@@ -222,12 +247,11 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
      * still copied, because compaction may have passed them and be about to drop the segment.
      */
     private void store(StoredMessage found, long dueMs) {
-        SentMessageRouter publisher = owner.state().publisher();
-        if (isReferring && history.position() >= owner.log().journal().oldestEndPosition()) {
-            publisher.addByReference(queue, found, history.number(), history.position(), dueMs);
+        if (isReferring && history.position() >= journal.oldestEndPosition()) {
+            router.addByReference(queue, found, history.number(), history.position(), dueMs);
         } else {
-            long number = keepsNumbers ? history.number() : publisher.takeNumber();
-            publisher.storeFromHistory(queue, rewriter.replayToOriginal(found, dueMs), number);
+            long number = keepsNumbers ? history.number() : router.takeNumber();
+            router.storeFromHistory(queue, rewriter.replayToOriginal(found, dueMs), number);
         }
     }
 }

@@ -1,20 +1,24 @@
 package io.epona.broker.catchup;
 
 import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.flow.ProducerThrottle;
+import io.epona.broker.history.MessageHistoryMetadata;
 import io.epona.broker.index.IndexedJournal;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.selector.MessageSelector;
-import io.epona.logging.AsyncLogger;
+import io.epona.broker.store.DuplicateSendDetector;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
 import java.util.LinkedHashMap;
@@ -33,10 +37,14 @@ import org.agrona.concurrent.EpochClock;
  * received. After a crash or failover it continues after the last one. Event loop only.
  */
 public final class SubscriptionCatchUpCoordinator {
-    private static final AsyncLogger LOGGER = AsyncLogger.of(SubscriptionCatchUpCoordinator.class);
-
     private final BrokerEventLoop loop;
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
+    private final MessageHistoryMetadata metadata;
+    private final JournalEffectWriter effects;
+    private final SubscriptionProgressStore progress;
+    private final SendDestinationRegistry targets;
+    private final MessageAges ages;
     private final ProducerThrottle throttle;
     private final IndexedJournal log;
     private final DeliveryScheduler deliveries;
@@ -48,7 +56,12 @@ public final class SubscriptionCatchUpCoordinator {
     /** @param isDurable whether there is a journal on disk */
     public SubscriptionCatchUpCoordinator(
             BrokerEventLoop loop,
-            BrokerState state,
+            DestinationRegistry destinations,
+            SentMessageRouter router,
+            MessageHistoryMetadata metadata,
+            JournalEffectWriter effects,
+            DuplicateSendDetector producers,
+            MessageAges ages,
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
             IndexedJournal log,
@@ -56,66 +69,47 @@ public final class SubscriptionCatchUpCoordinator {
             boolean isDurable) {
         this.isDurable = isDurable;
         this.loop = loop;
-        this.state = state;
+        this.destinations = destinations;
+        this.router = router;
+        this.metadata = metadata;
+        this.effects = effects;
+        this.progress = new SubscriptionProgressStore(producers, effects);
+        this.targets = destinations.targets();
+        this.ages = ages;
         this.throttle = throttle;
         this.log = log;
         this.deliveries = deliveries;
         this.clock = clock;
     }
 
-    BrokerEventLoop loop() {
-        return loop;
-    }
-
-    BrokerState state() {
-        return state;
-    }
-
-    ProducerThrottle throttle() {
-        return throttle;
-    }
-
-    IndexedJournal log() {
-        return log;
-    }
-
-    long nowMs() {
-        return clock.time();
-    }
-
     /** Called when the broker starts serving. Resumes the unfinished catch-ups and seeks. */
     public void resume() {
-        for (DurableSubscription subscription : List.copyOf(state.destinations().subscriptions())) {
+        for (DurableSubscription subscription : List.copyOf(destinations.subscriptions())) {
             MessageQueue queue = subscription.queue();
-            long merged = adopt(SubscriptionCatchUpProgress.MERGED, queue);
-            long caughtUp = adopt(SubscriptionCatchUpProgress.CAUGHT_UP, queue);
-            adopt(SubscriptionCatchUpProgress.SKIP_TO, queue);
+            long merged = progress.adopt(SubscriptionCatchUpProgress.MERGED, queue);
+            long caughtUp = progress.adopt(SubscriptionCatchUpProgress.CAUGHT_UP, queue);
+            progress.adopt(SubscriptionCatchUpProgress.SKIP_TO, queue);
             if (merged != 0) {
-                seeks.put(queue, new SubscriptionSeek(this, deliveries, queue, reopen(subscription, merged)));
+                startSeek(queue, reopen(subscription, merged));
             } else if (caughtUp != 0) {
                 startCatchUp(queue, subscription.terms(), reopen(subscription, caughtUp));
             }
         }
     }
 
-    private long adopt(SubscriptionCatchUpProgress progress, MessageQueue queue) {
-        state.producers().adopt(progress.producerOf(queue));
-        return state.producers().lastSequence(progress.producerOf(queue));
-    }
-
     private MessageHistoryReader reopen(DurableSubscription subscription, long after) {
-        SendDestination topic = state.destinations().targets().of(subscription.topic());
-        long complete = state.history().completeAfter(topic.number());
+        SendDestination topic = targets.of(subscription.topic());
+        long complete = metadata.completeAfter(topic.number());
         if (after < complete) {
-            logLoss(subscription.queue(), "messages were dropped from the log before they were read");
-            clearProgress(SubscriptionCatchUpProgress.SKIP_TO, subscription.queue());
+            SubscriptionProgressStore.logLoss(
+                    subscription.queue(), "messages were dropped from the log before they were read");
+            progress.clear(SubscriptionCatchUpProgress.SKIP_TO, subscription.queue());
         }
         return open(subscription.topic(), subscription.terms().selector(), Math.max(after, complete));
     }
 
     private MessageHistoryReader open(Topic topic, MessageSelector selector, long after) {
-        return new MessageHistoryReader(
-                log, state.history(), state.destinations().targets().of(topic), selector, after);
+        return new MessageHistoryReader(log, metadata, targets.of(topic), selector, after);
     }
 
     /**
@@ -137,7 +131,7 @@ public final class SubscriptionCatchUpCoordinator {
      */
     public long locate(Topic topic, long from) throws RequestRejectedException {
         if (from == Beginning.NOW) {
-            return state.publisher().lastNumber();
+            return router.lastNumber();
         } else if (topic.isPattern()) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
@@ -146,22 +140,21 @@ public final class SubscriptionCatchUpCoordinator {
             throw rejection("an in-memory broker retains no history");
         }
         long now = TimeUnit.MILLISECONDS.toMicros(clock.time());
-        MessageAges ages = state.ages();
         long after = from < 0
                 ? Math.max(Beginning.OLDEST, ages.lastNumberBefore(TimeUnit.MICROSECONDS.toMillis(now + from)))
                 : from;
-        if (after > Math.max(now, state.publisher().lastNumber())) {
+        if (after > Math.max(now, router.lastNumber())) {
             throw rejection("time is not in the past: from=" + MessageHistoryReader.timeOf(after) + " now="
                     + MessageHistoryReader.timeOf(now));
-        } else if (!state.destinations().targets().isRetained(topic)) {
+        } else if (!targets.isRetained(topic)) {
             throw rejection("topic has no retention: topic=" + topic.name()
                     + " remedy=\"epona destinations set topic://" + topic.name() + " retentionMs=86400000\"");
         }
-        SendDestination target = state.destinations().targets().of(topic);
+        SendDestination target = targets.of(topic);
         if (from == Beginning.OLDEST) {
-            return Math.max(after, state.history().oldestStart(target.number(), target.isQueue(), target.name()));
+            return Math.max(after, metadata.oldestStart(target.number(), target.isQueue(), target.name()));
         }
-        MessageHistoryReader.requireComplete(state.history(), target, after);
+        MessageHistoryReader.requireComplete(metadata, target, after);
         return after;
     }
 
@@ -177,14 +170,13 @@ public final class SubscriptionCatchUpCoordinator {
     public MessageQueue create(SubscriptionKey key, SubscriptionDefinition terms, MessageHistoryReader history)
             throws RequestRejectedException {
         if (history == null) {
-            return state.destinations().createSubscription(key, terms).queue();
+            return destinations.createSubscription(key, terms).queue();
         }
         // One record group: after a crash the subscription exists with its start position, or not at all.
         MessageQueue[] created = new MessageQueue[1];
-        state.effects()
-                .joinNext(() -> created[0] =
-                        state.destinations().createSubscription(key, terms).queue());
-        recordProgress(SubscriptionCatchUpProgress.CAUGHT_UP, created[0], history.number());
+        effects.joinNext(
+                () -> created[0] = destinations.createSubscription(key, terms).queue());
+        progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, created[0], history.number());
         startCatchUp(created[0], terms, history);
         return created[0];
     }
@@ -192,7 +184,7 @@ public final class SubscriptionCatchUpCoordinator {
     /** Removes all messages of an inactive durable subscription, including history that it has yet to receive. */
     public void seekToEnd(DurableSubscription subscription) throws RequestRejectedException {
         deliveries.discard(subscription.queue());
-        state.effects().joinNext(() -> state.destinations().deleteSubscription(subscription));
+        effects.joinNext(() -> destinations.deleteSubscription(subscription));
         create(subscription.key(), subscription.terms(), null);
     }
 
@@ -208,33 +200,36 @@ public final class SubscriptionCatchUpCoordinator {
         MessageHistoryReader reader =
                 open(subscription.topic(), subscription.terms().selector(), after);
         // One record group: after a crash either the previous operation continues, or this seek does.
-        state.effects().joinNext(() -> {
+        effects.joinNext(() -> {
             if (seeks.containsKey(queue)) {
                 seeks.get(queue).end();
             } else if (catchUps.containsKey(queue)) {
                 catchUps.get(queue).switchToLive();
             }
             if (mayGoForwards) {
-                recordProgress(SubscriptionCatchUpProgress.SKIP_TO, queue, after);
+                progress.record(SubscriptionCatchUpProgress.SKIP_TO, queue, after);
             }
         });
-        recordProgress(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
-        SubscriptionSeek seek = new SubscriptionSeek(this, deliveries, queue, reader);
-        seeks.put(queue, seek);
+        progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
+        SubscriptionSeek seek = startSeek(queue, reader);
         seek.whenDone(() -> onDone.accept(seek.gap()));
     }
 
-    /** Journals a subscription's progress, which ends the record group. */
-    void recordProgress(SubscriptionCatchUpProgress progress, MessageQueue queue, long number) {
-        state.effects().producerAdvanced(progress.producerOf(queue), number);
-        state.producers()
-                .advance(progress.producerOf(queue), number, state.effects().lastPosition());
-    }
-
-    void clearProgress(SubscriptionCatchUpProgress progress, MessageQueue queue) {
-        if (queue.isDurable() && state.producers().forget(progress.producerOf(queue))) {
-            state.effects().producerForgotten(progress.producerOf(queue));
-        }
+    private SubscriptionSeek startSeek(MessageQueue queue, MessageHistoryReader reader) {
+        SubscriptionSeek seek = new SubscriptionSeek(
+                queue,
+                reader,
+                loop,
+                throttle,
+                router,
+                effects,
+                progress,
+                clock,
+                deliveries,
+                targets.backlogs(),
+                () -> seeks.remove(queue));
+        seeks.put(queue, seek);
+        return seek;
     }
 
     /**
@@ -243,22 +238,22 @@ public final class SubscriptionCatchUpCoordinator {
      * @return the number up to which its messages come from history without being marked as such
      */
     public LongSupplier startCatchUp(MessageQueue queue, SubscriptionDefinition terms, MessageHistoryReader history) {
-        CatchUpSubscription catchUp = new CatchUpSubscription(this, queue, terms, history);
+        CatchUpSubscription catchUp = new CatchUpSubscription(
+                queue,
+                terms.topic(),
+                targets.limitsAge(terms.topic()),
+                history,
+                loop,
+                throttle,
+                router,
+                effects,
+                progress,
+                clock,
+                log.journal(),
+                () -> catchUps.remove(queue));
         catchUps.put(queue, catchUp);
         catchUp.schedule();
         return catchUp::historyEnd;
-    }
-
-    /** Called when a subscription has caught up or was deleted. */
-    void end(MessageQueue queue) {
-        catchUps.remove(queue);
-        clearProgress(SubscriptionCatchUpProgress.CAUGHT_UP, queue);
-    }
-
-    void endSeek(MessageQueue queue) {
-        seeks.remove(queue);
-        clearProgress(SubscriptionCatchUpProgress.SKIP_TO, queue);
-        clearProgress(SubscriptionCatchUpProgress.MERGED, queue);
     }
 
     /** Whether a catch-up or a seek may still add history to the subscription's backlog. */
@@ -285,10 +280,5 @@ public final class SubscriptionCatchUpCoordinator {
         } else {
             task.run();
         }
-    }
-
-    /** Logs a gap in a subscription's history, because no client may be there to notify. */
-    static void logLoss(MessageQueue queue, String reason) {
-        LOGGER.error("subscription has a gap in its history: subscription={} reason={}", queue.name(), reason);
     }
 }

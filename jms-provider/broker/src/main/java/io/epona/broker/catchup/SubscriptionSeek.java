@@ -1,22 +1,26 @@
 package io.epona.broker.catchup;
 
 import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.destination.BacklogIndexRegistry;
+import io.epona.broker.flow.ProducerThrottle;
 import io.epona.broker.queue.MessageQueue;
 import io.epona.broker.queue.QueueEntryChunk;
 import io.epona.broker.queue.QueueIterator;
 import io.epona.broker.queue.QueueObserverView;
 import io.epona.broker.queue.QueueScanBudget;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.store.EncodedMessageCopier;
+import io.epona.broker.store.JournalEffectWriter;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * One seek of a durable subscription: merges the topic's history into the subscription's backlog, in short tasks.
@@ -34,9 +38,15 @@ final class SubscriptionSeek {
     /** The longest that a caller waits for the seek to end, because requests time out. */
     private static final long WAIT_MS = 5_000;
 
-    private final SubscriptionCatchUpCoordinator owner;
-    private final BrokerState state;
+    private final BrokerEventLoop loop;
+    private final ProducerThrottle throttle;
+    private final SentMessageRouter router;
+    private final JournalEffectWriter effects;
+    private final SubscriptionProgressStore progress;
+    private final EpochClock clock;
     private final DeliveryScheduler deliveries;
+    private final BacklogIndexRegistry backlogs;
+    private final Runnable onEnd;
     private final MessageQueue queue;
     private final MessageHistoryReader reader;
     private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
@@ -50,24 +60,37 @@ final class SubscriptionSeek {
     private String gap;
 
     SubscriptionSeek(
-            SubscriptionCatchUpCoordinator owner,
-            DeliveryScheduler deliveries,
             MessageQueue queue,
-            MessageHistoryReader reader) {
-        this.owner = owner;
-        this.state = owner.state();
+            MessageHistoryReader reader,
+            BrokerEventLoop loop,
+            ProducerThrottle throttle,
+            SentMessageRouter router,
+            JournalEffectWriter effects,
+            SubscriptionProgressStore progress,
+            EpochClock clock,
+            DeliveryScheduler deliveries,
+            BacklogIndexRegistry backlogs,
+            Runnable onEnd) {
+        this.loop = loop;
+        this.throttle = throttle;
+        this.router = router;
+        this.effects = effects;
+        this.progress = progress;
+        this.clock = clock;
         this.deliveries = deliveries;
+        this.backlogs = backlogs;
+        this.onEnd = onEnd;
         this.queue = queue;
         this.reader = reader;
         reader.keepPinned();
         queue.awaitedHolders().setSuspended(true);
-        owner.loop().schedule(0, this::run);
+        loop.schedule(0, this::run);
     }
 
     /** Runs a task when the seek has ended, or after a few seconds. */
     void whenDone(Runnable task) {
         if (waiters.isEmpty()) {
-            waitTimer = owner.loop().schedule(WAIT_MS, this::releaseWaiters);
+            waitTimer = loop.schedule(WAIT_MS, this::releaseWaiters);
         }
         waiters.add(task);
     }
@@ -83,29 +106,29 @@ final class SubscriptionSeek {
         } else if (queue.isDiscarded()) {
             end();
             return;
-        } else if (owner.throttle().isDiskBusy()) {
-            owner.loop().schedule(DISK_PAUSE_MS, this::run);
+        } else if (throttle.isDiskBusy()) {
+            loop.schedule(DISK_PAUSE_MS, this::run);
             return;
         }
         if (!isRead) {
-            state.effects().deferrable(true).run(this::read);
+            effects.deferrable(true).run(this::read);
         } else if (skipSome()) {
             end();
             return;
         }
-        owner.loop().schedule(0, this::run);
+        loop.schedule(0, this::run);
     }
 
     private void read() {
         try {
             reader.refill(TASK_LENGTH);
-            state.effects().joinNext(this::merge);
+            effects.joinNext(this::merge);
             isRead |= reader.isAtEnd();
         } catch (JournalFailedException e) {
             onGap(e.getMessage());
             isRead = !reader.skipGap();
         }
-        owner.recordProgress(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
+        progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
     }
 
     private void merge() {
@@ -119,37 +142,34 @@ final class SubscriptionSeek {
     }
 
     private void restoreMessage() {
-        owner.clearProgress(SubscriptionCatchUpProgress.SKIP_TO, queue);
-        if (owner.throttle().isDiskFull()
-                || !owner.throttle().hasRoomFor(reader.message().length())) {
+        progress.clear(SubscriptionCatchUpProgress.SKIP_TO, queue);
+        if (throttle.isDiskFull() || !throttle.hasRoomFor(reader.message().length())) {
             // Waiting for room would keep consumers from draining the backlog, which may be what fills the disk.
-            onGap(owner.throttle().describeFullDisk());
+            onGap(throttle.describeFullDisk());
             isRead = true;
-        } else if (!owner.throttle().heap().tryCharge(HeapBudget.Use.STORAGE, ObjectSizeEstimates.ENTRY)) {
-            onGap(owner.throttle()
-                    .heap()
+        } else if (!throttle.heap().tryCharge(HeapBudget.Use.STORAGE, ObjectSizeEstimates.ENTRY)) {
+            onGap(throttle.heap()
                     .reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY)
                     .getMessage());
             isRead = true;
         } else {
             // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
             QueueObserverView.release(queue);
-            long dueMs = reader.dueMs(owner.nowMs());
-            state.publisher()
-                    .storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
+            long dueMs = reader.dueMs(clock.time());
+            router.storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
         }
     }
 
     /** The missing messages may have been consumed, so the seek counts as going backwards. */
     private void onGap(String reason) {
         gap = reason;
-        SubscriptionCatchUpCoordinator.logLoss(queue, reason);
-        owner.clearProgress(SubscriptionCatchUpProgress.SKIP_TO, queue);
+        SubscriptionProgressStore.logLoss(queue, reason);
+        progress.clear(SubscriptionCatchUpProgress.SKIP_TO, queue);
     }
 
     /** @return whether all messages that are to be skipped have been removed */
     private boolean skipSome() {
-        long last = state.producers().lastSequence(SubscriptionCatchUpProgress.SKIP_TO.producerOf(queue));
+        long last = progress.get(SubscriptionCatchUpProgress.SKIP_TO, queue);
         QueueIterator walk = new QueueIterator(queue, last, skipPriority, skipNumber);
         QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
@@ -169,7 +189,7 @@ final class SubscriptionSeek {
             deliveries.remove(queue, chunks.get(i), indexes.getInt(i), removed);
         }
         deliveries.statistics().onTaken(queue, chunks.size());
-        state.effects().messagesRemoved(queue.number(), removed, true);
+        effects.messagesRemoved(queue.number(), removed, true);
         return walk.isAtEnd();
     }
 
@@ -177,11 +197,13 @@ final class SubscriptionSeek {
     void end() {
         isOver = true;
         reader.close();
-        owner.endSeek(queue);
+        onEnd.run();
+        progress.clear(SubscriptionCatchUpProgress.SKIP_TO, queue);
+        progress.clear(SubscriptionCatchUpProgress.MERGED, queue);
         if (!queue.isDiscarded()) {
             // Deliver only once the end is durable. After a crash the seek would resume, and restore consumed messages.
-            queue.withhold(0, state.effects().lastPosition());
-            state.destinations().targets().backlogs().index(queue);
+            queue.withhold(0, effects.lastPosition());
+            backlogs.index(queue);
             queue.awaitedHolders().setSuspended(false);
         }
         releaseWaiters();

@@ -162,8 +162,7 @@ public final class BrokerCore {
         this.confirmations = new ResponsesAwaitingDurability(deliveries.stages());
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
         this.largeCommitter = largeCommitter(reader);
-        this.catchUp =
-                new SubscriptionCatchUpCoordinator(loop, state, deliveries, throttle, log, clock, settings.isDurable());
+        this.catchUp = catchUp(throttle);
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
         this.branches = branchAssociations();
         this.connections = connectionRegistry(throttle);
@@ -198,6 +197,22 @@ public final class BrokerCore {
         state.open(journal);
         // These queues cannot be consumed, but compaction must stall rather than drop their messages.
         recovery.unknownQueues().forEach(state.references()::retainAll);
+    }
+
+    private SubscriptionCatchUpCoordinator catchUp(ProducerThrottle throttle) {
+        return new SubscriptionCatchUpCoordinator(
+                loop,
+                state.destinations(),
+                state.publisher(),
+                state.history(),
+                state.effects(),
+                state.producers(),
+                state.ages(),
+                deliveries,
+                throttle,
+                log,
+                clock,
+                settings.isDurable());
     }
 
     private List<JournaledState> journaledParts() {
