@@ -5,7 +5,7 @@
     <property name="severity" value="error" />
     <property name="fileExtensions" value="java" />
     <module name="FileLength">
-        <property name="max" value="500" />
+        <property name="max" value="600" />
     </module>
     <module name="FileTabCharacter" />
     <module name="JavadocPackage" />

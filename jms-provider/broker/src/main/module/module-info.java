@@ -18,5 +18,5 @@ module io.epona.broker {
     exports io.epona.broker.settings;
     exports io.epona.broker.users;
 
-    exports io.epona.broker.store to io.epona.cluster;
+    exports io.epona.broker.storage.effect to io.epona.cluster;
 }

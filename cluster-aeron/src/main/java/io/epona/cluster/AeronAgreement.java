@@ -8,7 +8,7 @@ import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.PeerClocks;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;

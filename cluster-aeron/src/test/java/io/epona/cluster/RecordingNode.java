@@ -4,7 +4,7 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,6 +1,6 @@
 package io.epona.cluster.health;
 
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.peer.NodeStatusReport;

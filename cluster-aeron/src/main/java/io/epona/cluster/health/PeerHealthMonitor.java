@@ -3,7 +3,7 @@ package io.epona.cluster.health;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.NodeSettings;

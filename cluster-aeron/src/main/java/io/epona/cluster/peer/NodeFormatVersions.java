@@ -1,6 +1,6 @@
 package io.epona.cluster.peer;
 
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

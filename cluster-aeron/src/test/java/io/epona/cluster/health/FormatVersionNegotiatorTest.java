@@ -2,7 +2,7 @@ package io.epona.cluster.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.peer.ClusterNodeHealth;

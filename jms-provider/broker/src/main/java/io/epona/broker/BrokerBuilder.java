@@ -1,5 +1,7 @@
 package io.epona.broker;
 
+import io.epona.broker.security.reload.FollowerAccessControl;
+import io.epona.broker.security.reload.UserAndPermissionFiles;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.runtime.BrokerCoreSettings;

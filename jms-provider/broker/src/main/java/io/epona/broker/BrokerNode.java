@@ -1,5 +1,7 @@
 package io.epona.broker;
 
+import io.epona.broker.security.reload.FollowerAccessControl;
+import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.LeaderFollowerStateMachine;

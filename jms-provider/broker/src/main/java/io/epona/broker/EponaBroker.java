@@ -1,15 +1,17 @@
 package io.epona.broker;
 
+import io.epona.broker.security.reload.ReloadErrorMonitor;
+import io.epona.broker.security.reload.UsersAndPermissionsReloader;
 import io.epona.broker.BrokerStartException.Reason;
-import io.epona.broker.backup.DataDirectoryLayout;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.Budgets;
-import io.epona.broker.store.UnsupportedJournalFormatException;
-import io.epona.broker.transport.BrokerTransport;
+import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
+import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCorruptException;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.inbound.ClientSocketHandler;
+import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;

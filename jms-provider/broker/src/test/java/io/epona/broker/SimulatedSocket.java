@@ -1,7 +1,7 @@
 package io.epona.broker;
 
-import io.epona.broker.inbound.ClientSocketHandler;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.core.inbound.ClientSocketHandler;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.buffer.NioBuffer;
 import java.io.InputStream;
 import java.io.OutputStream;

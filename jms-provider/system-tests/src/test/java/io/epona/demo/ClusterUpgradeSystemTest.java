@@ -3,7 +3,7 @@ package io.epona.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.AeronAgreement;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;

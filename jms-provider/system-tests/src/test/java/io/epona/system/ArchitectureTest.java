@@ -16,7 +16,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +34,7 @@ class ArchitectureTest {
     private static final String PROTOCOL = "io.epona.protocol..";
     private static final String CLIENT = "io.epona.jms..";
     private static final String BROKER = "io.epona.broker..";
-    private static final String TRANSPORT = "io.epona.broker.transport..";
+    private static final String TRANSPORT = "io.epona.broker.core.transport..";
     private static final String TOOLS = "io.epona.tools..";
     private static final String SHADED = "io.epona.shaded..";
     private static final String NETTY = "io.epona.shaded.io.netty..";
@@ -45,6 +48,8 @@ class ArchitectureTest {
             + "UnsafeApi|Expandable\\w*Buffer|BufferUtil|IoUtil|MarkFile"
             + "|concurrent\\.(UnsafeBuffer|\\w*Queue|ringbuffer\\..*|broadcast\\..*|status\\..*)"
             + ")(\\$.*)?";
+
+    private static final Pattern BOX = Pattern.compile("\\[ (\\w+) ]");
 
     private static final Path ROOT = Path.of("../..");
 
@@ -88,6 +93,36 @@ class ArchitectureTest {
     @Test
     void shouldLetTheToolsDependOnlyOnTheBrokerAndBelow() {
         check(onlyDependOn(TOOLS, BROKER, PROTOCOL, JOURNAL, BUFFER, LOGGING));
+    }
+
+    /** The drawing in the manual is the rule: a package may use only those in the rows below its own. */
+    @Test
+    void shouldLetTheBrokersSubsystemsDependOnlyDownwards() throws IOException {
+        String page = Files.readString(ROOT.resolve("docs/internals/architecture.md"));
+        String drawing = page.substring(page.indexOf("## Broker subsystems")).split("```")[1];
+        List<String> below = new ArrayList<>(List.of("io.epona.broker.effects"));
+        List<String> rows = new ArrayList<>(drawing.lines().toList());
+        Collections.reverse(rows);
+        for (String row : rows) {
+            List<String> subsystems = BOX.matcher(row)
+                    .results()
+                    .map(box -> "io.epona.broker." + box.group(1) + "..")
+                    .toList();
+            for (String subsystem : subsystems) {
+                classes()
+                        .that()
+                        .resideInAPackage(subsystem)
+                        .should()
+                        .onlyDependOnClassesThat(not(resideInAPackage(BROKER))
+                                .or(resideInAPackage(subsystem))
+                                .or(resideInAnyPackage(below.toArray(String[]::new))))
+                        .check(epona);
+            }
+            below.addAll(subsystems);
+        }
+
+        below.add("io.epona.broker");
+        check(classes().that().resideInAPackage(BROKER).should().resideInAnyPackage(below.toArray(String[]::new)));
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.epona.perf.jmh;
 
-import io.epona.broker.queue.ConsumerDeliverySender;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueConsumer;
-import io.epona.broker.queue.QueueDispatchTurn;
-import io.epona.broker.queue.QueueEntryAttributes;
-import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.ConsumerDeliverySender;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueDispatchTurn;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueEntryChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

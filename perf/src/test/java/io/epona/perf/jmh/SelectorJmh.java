@@ -1,7 +1,7 @@
 package io.epona.perf.jmh;
 
-import io.epona.broker.selector.MessageSelector;
-import io.epona.broker.selector.SelectorSyntaxException;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.message.selector.SelectorSyntaxException;
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaTextMessage;

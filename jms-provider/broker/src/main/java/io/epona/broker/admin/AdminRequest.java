@@ -1,6 +1,6 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;

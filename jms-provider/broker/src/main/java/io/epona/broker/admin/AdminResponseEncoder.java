@@ -1,7 +1,7 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupSnapshot;
@@ -140,7 +140,7 @@ public final class AdminResponseEncoder {
         peer.end(HEADER + chunk.encode(frame.request(request)).encodedLength());
     }
 
-    static void inspected(ClientSocket peer, long request, List<String> columns, ReportPageBuilder page) {
+    public static void inspected(ClientSocket peer, long request, List<String> columns, ReportPageBuilder page) {
         MutableDirectBuffer buffer = peer.begin(length(columns, page));
         InspectedEncoder frame = new InspectedEncoder()
                 .wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder())

@@ -1,6 +1,6 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.access.AccessControl;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionRegistry;

@@ -1,6 +1,6 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueIterator;
 
 /**
  * Where a bulk operation continues, see {@link QueueIterator}. A last message of 0 stands for all messages now in the

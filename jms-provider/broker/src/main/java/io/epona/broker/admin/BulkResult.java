@@ -1,6 +1,6 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 
 /**
  * The result of one request of a bulk operation, and the cursor for the next.

@@ -17,7 +17,7 @@ public final class ClusterLeaderControl {
     }
 
     /** Empty for a single broker. */
-    Optional<ClusterView> view() {
+    public Optional<ClusterView> view() {
         return agreement == null ? Optional.empty() : agreement.view();
     }
 

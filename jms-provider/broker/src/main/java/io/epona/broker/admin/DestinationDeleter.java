@@ -1,9 +1,9 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionRegistry;

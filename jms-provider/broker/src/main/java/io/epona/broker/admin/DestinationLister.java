@@ -3,7 +3,7 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.wire.DestinationKind;

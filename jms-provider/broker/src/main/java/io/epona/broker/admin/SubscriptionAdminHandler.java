@@ -1,10 +1,10 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.Permission;
 import io.epona.protocol.ErrorCode;

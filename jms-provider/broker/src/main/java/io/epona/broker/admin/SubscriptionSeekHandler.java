@@ -1,19 +1,19 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.catchup.StoredMessageSearch;
-import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.history.search.StoredMessageSearch;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.history.RetainedDestination;
-import io.epona.broker.index.IndexedJournal;
-import io.epona.broker.index.MessageIndexQuery;
+import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.index.MessageIndexQuery;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalFailedException;

@@ -1,2 +1,8 @@
-/** Administrative requests and monitoring reports. */
+/**
+ * Subsystem: administration. Event loop only.
+ *
+ * <p>This package executes administrative requests; start at {@link io.epona.broker.admin.DestinationAdminHandler}.
+ * {@code report} answers monitoring queries, {@code metrics} samples the console's charts, and {@code backup} serves
+ * snapshots of the log.
+ */
 package io.epona.broker.admin;

@@ -1,13 +1,13 @@
 package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.ConnectionRegistry;
-import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.logging.AsyncLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,19 +1,19 @@
 package io.epona.broker.core;
 
-import io.epona.broker.delivery.BacklogIndexUpdater;
-import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.delivery.MessageDeadlineTimer;
-import io.epona.broker.delivery.MessageNumberSequence;
-import io.epona.broker.delivery.QueueOverflowEvictor;
-import io.epona.broker.flow.FlowControl;
+import io.epona.broker.destination.delivery.BacklogIndexUpdater;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MessageDeadlineTimer;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.QueueOverflowEvictor;
+import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.MessageAges;
-import io.epona.broker.queue.SparseChunkCompactor;
+import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.runtime.GroupCommitDelay;
-import io.epona.broker.runtime.ResponsesAwaitingDurability;
-import io.epona.broker.store.DuplicateSendDetector;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.session.outbound.GroupCommitDelay;
+import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.Journal;
 import java.util.function.LongSupplier;
 

@@ -2,7 +2,7 @@ package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationHeapEstimator;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.HeapBudget;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.session.ConnectionRegistry;
 
 /**

@@ -1,9 +1,9 @@
 package io.epona.broker.core;
 
-import io.epona.broker.index.IndexedJournal;
-import io.epona.broker.recovery.BrokerStateCheckpointer;
-import io.epona.broker.recovery.JournalCompactor;
-import io.epona.broker.retention.DestinationRetention;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.recovery.compaction.BrokerStateCheckpointer;
+import io.epona.broker.recovery.compaction.JournalCompactor;
+import io.epona.broker.history.retention.DestinationRetention;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
 

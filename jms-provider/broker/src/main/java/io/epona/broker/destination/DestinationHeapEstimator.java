@@ -1,9 +1,10 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueHeapEstimator;
-import io.epona.broker.queue.QueueName;
-import io.epona.broker.runtime.HeapBudget.Tally;
+import io.epona.broker.destination.backlog.BacklogIndex;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueHeapEstimator;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.memory.HeapBudget.Tally;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 
 /** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */

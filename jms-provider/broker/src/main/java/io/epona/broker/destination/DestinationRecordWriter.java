@@ -1,9 +1,10 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.store.JournalEffectWriter;
-import io.epona.broker.store.JournaledState;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayDeque;

@@ -1,15 +1,19 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.collections.DeadlineHeap;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueName;
-import io.epona.broker.queue.SparseChunkCompactor;
+import io.epona.broker.destination.policy.DeadLetterRoutes;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.policy.DestinationNameValidator;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
-import io.epona.broker.store.JournalEffectWriter;
-import io.epona.broker.store.JournaledState;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;

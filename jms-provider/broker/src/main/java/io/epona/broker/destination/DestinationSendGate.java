@@ -1,7 +1,9 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryDeadlines;
+import io.epona.broker.destination.backlog.BacklogIndex;
+import io.epona.broker.destination.backlog.DestinationBacklog;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationProperties;

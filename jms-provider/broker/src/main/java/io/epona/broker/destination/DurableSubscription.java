@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 
 /** A durable topic subscription: its identity, its definition, and the queue of its messages. */
 public record DurableSubscription(SubscriptionKey key, SubscriptionDefinition terms, MessageQueue queue) {

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import java.util.List;
 
 /** A temporary queue or topic, which is deleted when the connection that created it closes. */

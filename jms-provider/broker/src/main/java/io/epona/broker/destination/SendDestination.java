@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

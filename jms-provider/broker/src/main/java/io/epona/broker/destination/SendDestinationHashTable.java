@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.CpuCachePrefetcher;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.CpuCachePrefetcher;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.buffer.NioBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;

@@ -1,8 +1,11 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.destination.backlog.BacklogIndexRegistry;
+import io.epona.broker.destination.policy.DeadLetterRoutes;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.MessageAges;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueName;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import java.nio.charset.StandardCharsets;

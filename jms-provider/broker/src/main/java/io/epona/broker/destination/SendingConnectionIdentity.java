@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.store.ConnectionId;
+import io.epona.broker.storage.effect.ConnectionId;
 
 /**
  * The client connection that sends a message. Compared by identity, because an abandoned client may reconnect with the

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.message.selector.MessageSelector;
 
 /**
  * The topic, selector and options of a subscription. Opening it with different ones makes it a different subscription.

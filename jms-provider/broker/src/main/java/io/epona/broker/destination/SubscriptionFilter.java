@@ -1,7 +1,7 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.selector.MessageSelector;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import java.util.function.Predicate;
 
 /**
@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * @param isLocal matches the senders that {@code noLocal} excludes; null if there are none
  */
 public record SubscriptionFilter(MessageSelector selector, Predicate<SendingConnectionIdentity> isLocal) {
-    static final SubscriptionFilter ALL = new SubscriptionFilter(null, null);
+    public static final SubscriptionFilter ALL = new SubscriptionFilter(null, null);
 
     /** Admits nothing for now: the subscription is catching up and reads the messages from the journal. */
     static final SubscriptionFilter LATER = new SubscriptionFilter(null, sender -> true);

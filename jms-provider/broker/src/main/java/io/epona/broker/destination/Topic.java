@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.NamePattern;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

@@ -2,8 +2,8 @@ package io.epona.broker.recovery;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.ReferenceCountCheck;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.journal.JournalSegment.SegmentReferences;
 import java.util.List;
 import java.util.function.Consumer;

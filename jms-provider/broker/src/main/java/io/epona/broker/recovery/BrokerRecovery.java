@@ -1,8 +1,8 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.batch.MessageBatchRecord;
-import io.epona.broker.delivery.MessageNumberSequence;
-import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
@@ -28,23 +28,23 @@ import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
-import io.epona.broker.history.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.MessageGroupKey;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryAttributes;
-import io.epona.broker.schedule.CronScheduleRegistry;
-import io.epona.broker.selector.MessageGroupReader;
+import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.destination.schedule.CronScheduleRegistry;
+import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.store.CheckpointEffectSink;
-import io.epona.broker.store.CheckpointQueueEntryCodec;
-import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.DuplicateSendDetector;
-import io.epona.broker.store.EffectsSchemaVersions;
-import io.epona.broker.store.ExpectedJournalStart;
-import io.epona.broker.store.JournalMessageRecord;
-import io.epona.broker.store.MessageTargets;
-import io.epona.broker.store.UnsupportedJournalFormatException;
+import io.epona.broker.storage.effect.CheckpointEffectSink;
+import io.epona.broker.storage.effect.CheckpointQueueEntryCodec;
+import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.MessageTargets;
+import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalRecordView;
@@ -123,11 +123,11 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     }
 
     /** The log position at which the recovered checkpoint began, 0 if there was none. */
-    long checkpointPosition() {
+    public long checkpointPosition() {
         return checkpointPosition;
     }
 
-    long checkpointLength() {
+    public long checkpointLength() {
         return checkpointLength;
     }
 

@@ -1,8 +1,8 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
 

@@ -1,8 +1,8 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.ExpectedJournalStart;
-import io.epona.broker.store.JournalEffectSink;
-import io.epona.broker.store.UnsupportedJournalFormatException;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectSink;
+import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalRecoveryHandler;

@@ -1,6 +1,6 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.JournalEffectSink;
+import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;

@@ -1,6 +1,6 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.JournalEffectSink;
+import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DiscardingCheckpointWriter;
 import io.epona.journal.DurabilityLevel;

@@ -4,8 +4,8 @@ import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchAgreedEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
-import io.epona.broker.store.EffectSink;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectSink;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

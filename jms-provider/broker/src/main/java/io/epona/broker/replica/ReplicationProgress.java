@@ -1,9 +1,9 @@
 package io.epona.broker.replica;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.store.CheckpointEffectSink;
-import io.epona.broker.store.EffectSink;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.CheckpointEffectSink;
+import io.epona.broker.storage.effect.EffectSink;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.journal.CheckpointBlock;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;

@@ -1,6 +1,6 @@
 package io.epona.broker.replica;
 
-import io.epona.broker.store.ExpectedJournalStart;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;

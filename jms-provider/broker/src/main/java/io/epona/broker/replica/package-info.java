@@ -1,5 +1,6 @@
 /**
- * Replication of the broker's journal: the leader serves clients, and followers apply its committed batches and take
- * over on failover.
+ * Subsystem: replication of the broker's journal. The leader serves clients, and followers apply its committed batches
+ * and take over on failover. Start at {@link io.epona.broker.replica.LeaderFollowerStateMachine}; the consensus itself
+ * is in the cluster module.
  */
 package io.epona.broker.replica;

@@ -1,7 +1,8 @@
 package io.epona.broker.runtime;
 
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.SparseChunkCompactor;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;

@@ -57,7 +57,7 @@ public final class MessageStageLatencies {
     }
 
     /** Adds confirmed sends or a commit to the batch that {@link #endConfirmed} records. */
-    void onConfirmed(long newReceivedNs, long count) {
+    public void onConfirmed(long newReceivedNs, long count) {
         if (newReceivedNs != receivedNs) {
             endConfirmed();
             receivedNs = newReceivedNs;
@@ -66,7 +66,7 @@ public final class MessageStageLatencies {
     }
 
     /** Records the confirmed batch. If several fsyncs completed since the last call, the time of the latest is used. */
-    void endConfirmed() {
+    public void endConfirmed() {
         if (receivedCount == 0) {
             return;
         }

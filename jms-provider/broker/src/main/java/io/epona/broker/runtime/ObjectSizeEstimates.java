@@ -1,5 +1,7 @@
 package io.epona.broker.runtime;
 
+import io.epona.broker.storage.memory.HeapBudget;
+
 /** The object sizes that {@link HeapBudget} assumes, in bytes, rounded up from a JVM with compressed references. */
 public final class ObjectSizeEstimates {
     /** A message in one queue or subscription, with the reserve for its delivery. */

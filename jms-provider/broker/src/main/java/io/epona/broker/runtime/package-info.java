@@ -1,5 +1,5 @@
 /**
- * The foundations that all parts of the core share: the event loop, client sockets, pending confirmations, resource
- * budgets and the exceptions that reject requests. Event loop only, like the rest of the core.
+ * What every subsystem may use: the event loop, the core's settings, and the exceptions that reject a request. Start at
+ * {@link io.epona.broker.runtime.BrokerEventLoop}. Event loop only, except for the immutable types.
  */
 package io.epona.broker.runtime;

@@ -1,9 +1,9 @@
 package io.epona.broker.session;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.HeapBudget;
-import io.epona.broker.runtime.HeapBudget.Use;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.HeapBudget.Use;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.User;

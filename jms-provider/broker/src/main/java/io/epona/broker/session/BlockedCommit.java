@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.flow.BlockedSendQueue;
+import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.transaction.DeliveryIdRange;
 import java.util.List;
 

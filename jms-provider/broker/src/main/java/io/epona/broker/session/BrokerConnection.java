@@ -1,14 +1,14 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.ConnectionId;
+import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.User;
@@ -239,7 +239,7 @@ public final class BrokerConnection {
         return session;
     }
 
-    /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.flow.BlockedSendQueue#begin} */
+    /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.destination.flow.BlockedSendQueue#begin} */
     public void openSession(long request, int number, long producerId, long sendTimeoutMs)
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);

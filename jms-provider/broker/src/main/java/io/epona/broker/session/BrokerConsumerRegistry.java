@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;

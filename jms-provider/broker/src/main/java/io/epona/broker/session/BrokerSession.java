@@ -1,14 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.flow.BlockedSendQueue;
-import io.epona.broker.flow.ProducerCredit;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.destination.flow.BlockedSendQueue;
+import io.epona.broker.destination.flow.ProducerCredit;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
-import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.transaction.XaParticipantSession;
+import io.epona.broker.transaction.xa.XaParticipantSession;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.function.Consumer;
 

@@ -1,16 +1,16 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.flow.BlockedSendQueue;
-import io.epona.broker.flow.FlowControl;
-import io.epona.broker.flow.ProducerCredit;
-import io.epona.broker.flow.SendCapacityCheck;
-import io.epona.broker.outbound.BrokerFrameEncoder;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.flow.BlockedSendQueue;
+import io.epona.broker.destination.flow.FlowControl;
+import io.epona.broker.destination.flow.ProducerCredit;
+import io.epona.broker.destination.flow.SendCapacityCheck;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.ResponsesAwaitingDurability;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.transaction.TransactionSendBuffer;
-import io.epona.broker.transaction.XaBranchAssociations;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
 import java.util.function.Supplier;
 
 /** Assembles the parts of a session. Event loop only. */

@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
-import io.epona.broker.report.Report;
-import io.epona.broker.report.ReportPageBuilder;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.session.outbound.ClientSocket;
 import java.util.List;
 
 /** Reports the connections, in creation order. */

@@ -1,9 +1,9 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.ConnectionId;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayList;

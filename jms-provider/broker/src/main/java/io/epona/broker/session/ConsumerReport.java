@@ -2,10 +2,10 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.queue.QueueName;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.report.Report;
-import io.epona.broker.report.ReportPageBuilder;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;

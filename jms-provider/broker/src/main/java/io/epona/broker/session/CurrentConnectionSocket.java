@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.session.outbound.ClientSocket;
 import java.util.function.Consumer;
 
 /** The socket that currently carries a connection. It is replaced by each resume. Event loop only. */

@@ -2,11 +2,11 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.flow.BlockedSendQueue;
-import io.epona.broker.flow.ProducerThrottle;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.destination.flow.BlockedSendQueue;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;

@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.SubscriptionDefinition;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueConsumer;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;

@@ -1,19 +1,19 @@
 package io.epona.broker.session;
 
-import io.epona.broker.catchup.MessageHistoryReader;
-import io.epona.broker.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.delivery.DeliveryScheduler;
+import io.epona.broker.history.search.MessageHistoryReader;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.flow.ConsumerBackpressure;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueName;
+import io.epona.broker.destination.flow.ConsumerBackpressure;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;

@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 

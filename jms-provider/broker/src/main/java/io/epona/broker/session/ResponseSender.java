@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.outbound.BrokerFrameEncoder;
-import io.epona.broker.runtime.ClientSocket;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.runtime.ResponsesAwaitingDurability;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 

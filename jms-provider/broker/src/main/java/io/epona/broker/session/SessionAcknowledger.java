@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.MessageRemover;
-import io.epona.broker.delivery.RedeliveryHandler.RequeueReason;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.store.JournalEffectWriter;
-import io.epona.broker.store.WriteDurabilityScope;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.WriteDurabilityScope;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;

@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.flow.ProducerCredit;
-import io.epona.broker.outbound.BrokerFrameEncoder;
-import io.epona.broker.runtime.ClientSocket;
-import io.epona.broker.runtime.ResponsesAwaitingDurability;
-import io.epona.broker.store.DuplicateSendDetector;
-import io.epona.broker.store.JournalEffectWriter;
-import io.epona.broker.store.ProducerOutcomes;
+import io.epona.broker.destination.flow.ProducerCredit;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.ProducerOutcomes;
 import io.epona.protocol.ErrorCode;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.delivery.DeliveryScheduler;
-import io.epona.broker.destination.DestinationNameValidator;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.TemporaryDestinations;

@@ -1,14 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.effects.BranchOutcome;
-import io.epona.broker.outbound.BranchListingRow;
-import io.epona.broker.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.BranchListingRow;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.transaction.XaBranch;
-import io.epona.broker.transaction.XaBranchAssociations;
-import io.epona.broker.transaction.XaBranchCompleter;
-import io.epona.broker.transaction.XaBranchResult;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
+import io.epona.broker.transaction.xa.XaBranchCompleter;
+import io.epona.broker.transaction.xa.XaBranchResult;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.logging.AsyncLogger;

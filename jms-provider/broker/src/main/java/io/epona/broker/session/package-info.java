@@ -1,7 +1,8 @@
 /**
- * The broker's side of JMS connections, sessions and consumers, and the requests of clients.
+ * Subsystem: the broker's side of JMS connections, sessions and consumers. Event loop only.
  *
- * <p>Requests arrive as plain values, decoded by {@code io.epona.broker.inbound}. To follow a send, start at
+ * <p>Requests arrive as plain values, decoded by {@code io.epona.broker.core.inbound}, and responses leave through
+ * {@code outbound}. Start at {@link io.epona.broker.session.BrokerSession}; to follow a send, at
  * {@link io.epona.broker.session.BrokerSendPipeline}.
  */
 package io.epona.broker.session;

@@ -1,16 +1,19 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.SentMessageRouter;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.transaction.large.LargeTransactionStore;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.flow.ProducerThrottle;
+import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.runtime.HeapBudget.Use;
+import io.epona.broker.storage.memory.HeapBudget.Use;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.ReferenceCountCheck;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -125,7 +128,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Moves the in-memory sends to the journal. */
-    void spill() {
+    public void spill() {
         large = largeStore.begin(router.takeNumber());
         for (int i = 0; i < slots.size(); i++) {
             largeStore.store(large, targets.get(i), stored(i));
@@ -161,7 +164,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Whether the transaction has sends in memory. */
-    boolean isInMemory() {
+    public boolean isInMemory() {
         return !slots.isEmpty();
     }
 
@@ -263,7 +266,7 @@ public final class TransactionSendBuffer {
     }
 
     /** Transfers the sends to an XA branch. */
-    void moveTo(XaBranchWork work, SendingConnectionIdentity sender) {
+    public void moveTo(XaBranchWork work, SendingConnectionIdentity sender) {
         work.addFanOut(fanOutBytes);
         for (int i = 0; i < slots.size(); i++) {
             work.addSent(slots.getLong(i), new XaBranchWork.XaBranchSend(targets.get(i), sender));

@@ -1,17 +1,19 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.delivery.RedeliveryHandler;
-import io.epona.broker.delivery.XaLockedMessages;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionStore;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.queue.MessageGroupKey;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.queue.QueueEntryVisitor;
-import io.epona.broker.store.InMemoryMessageStore;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.ReferenceCountCheck;
+import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -40,7 +42,7 @@ public final class XaBranchWork {
     /** Whether a consumed message belongs to a group. */
     private boolean hasGroups;
 
-    XaBranchWork(InMemoryMessageStore memory, LargeTransactionStore transactions) {
+    public XaBranchWork(InMemoryMessageStore memory, LargeTransactionStore transactions) {
         this.memory = memory;
         this.transactions = transactions;
     }
@@ -79,7 +81,7 @@ public final class XaBranchWork {
         fanOutBytes += bytes;
     }
 
-    long fanOutBytes() {
+    public long fanOutBytes() {
         return fanOutBytes;
     }
 
@@ -89,7 +91,7 @@ public final class XaBranchWork {
         sends.replaceAll(unknown -> send);
     }
 
-    boolean hasLarge() {
+    public boolean hasLarge() {
         return !spilledSends.isEmpty();
     }
 
@@ -106,12 +108,12 @@ public final class XaBranchWork {
     }
 
     /** Lets a session that resumes the branch continue with the groups of the consumed messages. */
-    void resumeGroups(Object session) {
+    public void resumeGroups(Object session) {
         forEachIfGrouped((chunk, index) -> chunk.resumeGroup(index, session));
     }
 
     /** Blocks the groups again when a session leaves the branch. */
-    void holdGroups() {
+    public void holdGroups() {
         forEachIfGrouped(QueueEntryChunk::holdGroup);
     }
 
@@ -121,7 +123,7 @@ public final class XaBranchWork {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return slots.isEmpty() && spilledSends.isEmpty() && consumed.isEmpty();
     }
 
@@ -134,12 +136,12 @@ public final class XaBranchWork {
     }
 
     /** The total size of the in-memory sends. */
-    long memoryLength() {
+    public long memoryLength() {
         return memoryLength;
     }
 
     /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
-    SendDestination deletedTarget() {
+    public SendDestination deletedTarget() {
         for (XaBranchSend send : sends) {
             if (send.target() != null && send.target().failsTransactions()) {
                 return send.target();
@@ -154,7 +156,7 @@ public final class XaBranchWork {
     }
 
     /** The closed gate of one of the branch's destinations, or null. */
-    DestinationSendGate closedGate() {
+    public DestinationSendGate closedGate() {
         Set<SendDestination> targets = new LinkedHashSet<>();
         sends.forEach(send -> targets.add(send.target()));
         spilledSends.forEach(large -> large.transaction().parts().forEach(part -> targets.add(part.target())));
@@ -170,7 +172,7 @@ public final class XaBranchWork {
         return count;
     }
 
-    boolean holds(MessageQueue queue, long messageNumber) {
+    public boolean holds(MessageQueue queue, long messageNumber) {
         XaLockedMessages messages = consumed().get(queue);
         return messages != null && messages.contains(messageNumber);
     }
@@ -205,12 +207,12 @@ public final class XaBranchWork {
     }
 
     /** Requeues the consumed messages and discards the sends. */
-    void undo(RedeliveryHandler returns) {
+    public void undo(RedeliveryHandler returns) {
         consumed().forEach(returns::requeue);
         clear();
     }
 
-    void audit(ReferenceCountCheck audit) {
+    public void audit(ReferenceCountCheck audit) {
         slots.forEachLong(audit::addSlot);
         spilledSends.forEach(large -> large.transaction().audit(audit));
         consumed.forEach((queue, messages) -> {

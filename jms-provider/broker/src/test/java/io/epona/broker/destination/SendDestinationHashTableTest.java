@@ -3,7 +3,7 @@ package io.epona.broker.destination;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

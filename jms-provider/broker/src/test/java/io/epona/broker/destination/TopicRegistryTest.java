@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.message.selector.MessageSelector;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

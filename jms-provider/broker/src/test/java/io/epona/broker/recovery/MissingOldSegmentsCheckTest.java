@@ -3,11 +3,11 @@ package io.epona.broker.recovery;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryAttributes;
-import io.epona.broker.store.EffectsSchemaVersions;
-import io.epona.broker.store.ExpectedJournalStart;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SimulatedJournal;

@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;

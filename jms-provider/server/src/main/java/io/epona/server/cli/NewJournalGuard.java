@@ -1,6 +1,6 @@
 package io.epona.server.cli;
 
-import io.epona.broker.backup.DataDirectoryLayout;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;

@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.queue.QueueEntryDeadlines;
+import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.link.BrokerUriAndCredentials;

@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.batch.MessageBatchRecord;
+import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;

@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalRecordView;

@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.backup.DataDirectoryLayout;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalLockedException;

@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import io.epona.broker.backup.DataDirectoryLayout;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;

@@ -1,8 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.broker.store.EffectsSchemaVersions;
-import io.epona.broker.store.HistoryRunRecord;
-import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.HistoryRunRecord;
+import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;

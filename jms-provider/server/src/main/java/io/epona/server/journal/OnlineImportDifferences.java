@@ -3,7 +3,7 @@ package io.epona.server.journal;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.selector.MessageSelector;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.settings.NamePattern;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DestinationUri;

@@ -5,7 +5,7 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.demo.LedgerLoad;
 import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;

@@ -1,6 +1,6 @@
 package io.epona.system.simulation;
 
-import io.epona.broker.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;

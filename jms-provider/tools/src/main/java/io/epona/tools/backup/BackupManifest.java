@@ -1,6 +1,6 @@
 package io.epona.tools.backup;
 
-import io.epona.broker.backup.DataDirectoryLayout;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.protocol.backup.BackupRange;

@@ -1,6 +1,6 @@
 package io.epona.tools.backup;
 
-import io.epona.broker.backup.DataDirectoryLayout;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;

@@ -1,9 +1,9 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.batch.MessageBatchHeader;
-import io.epona.broker.batch.MessageBatchRecord;
-import io.epona.broker.batch.MessageBatchRecordBuilder;
-import io.epona.broker.store.EffectsSchemaVersions;
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.segment.JournalRecordFormat;

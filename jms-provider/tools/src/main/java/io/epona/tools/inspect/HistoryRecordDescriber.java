@@ -10,7 +10,7 @@ import io.epona.broker.effects.HistoryRetainedDecoder;
 import io.epona.broker.effects.HistoryTruncatedDecoder;
 import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.store.HistoryRunRecord;
+import io.epona.broker.storage.effect.HistoryRunRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

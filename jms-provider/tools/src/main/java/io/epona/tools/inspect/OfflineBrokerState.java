@@ -1,7 +1,7 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.collections.DeadlineHeap;
-import io.epona.broker.destination.DestinationPolicyResolver;
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.DestinationSettings;

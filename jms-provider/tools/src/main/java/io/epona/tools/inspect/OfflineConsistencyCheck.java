@@ -1,6 +1,6 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerConsistencyCheck;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;

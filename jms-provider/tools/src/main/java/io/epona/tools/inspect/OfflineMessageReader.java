@@ -1,9 +1,9 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.effects.HistoryArchivedDecoder;
-import io.epona.broker.store.HistoryRunRecord;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.JournalMessageRecord;
+import io.epona.broker.storage.effect.HistoryRunRecord;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.segment.JournalRecordFormat;

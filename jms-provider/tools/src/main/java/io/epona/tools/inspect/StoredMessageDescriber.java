@@ -2,7 +2,7 @@ package io.epona.tools.inspect;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.compression.CompressedBody;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;

@@ -1,10 +1,10 @@
 package io.epona.tools.offline;
 
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.LargeTransactionRecordEncoder;
-import io.epona.broker.store.XaBranchRecordEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.protocol.BranchXid;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.tools.transfer.ExportedBrokerState;

@@ -2,8 +2,8 @@ package io.epona.tools.offline;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
-import io.epona.broker.store.ExpectedJournalStart;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalDamagedRange;

@@ -1,15 +1,15 @@
 package io.epona.tools.offline;
 
-import io.epona.broker.queue.QueueEntryDeadlines;
+import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.store.EffectsSchemaVersions;
-import io.epona.broker.store.HistoryRecordEncoder;
-import io.epona.broker.store.JournalEffectWriter;
-import io.epona.broker.store.JournalEffectWriter.ProducerSequence;
-import io.epona.broker.store.JournalEffectWriter.StoredMessage;
-import io.epona.broker.store.RequeueRecordEncoder;
-import io.epona.broker.store.RequeuedMessages;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.HistoryRecordEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RequeueRecordEncoder;
+import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;

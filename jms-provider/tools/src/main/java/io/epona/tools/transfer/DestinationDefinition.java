@@ -1,6 +1,6 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.destination.DeadLetterRoutes;
+import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;

@@ -1,11 +1,11 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.catchup.SubscriptionCatchUpProgress;
+import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.queue.MessageQueue;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.store.ConnectionId;
-import io.epona.broker.transaction.XaOutcomeTable;
+import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.transaction.xa.XaOutcomeTable;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueEntryChunk;
-import io.epona.broker.transaction.LargeTransaction;
-import io.epona.broker.transaction.LargeTransactionIterator;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionIterator;
 import io.epona.tools.inspect.OfflineMessageReader;
 import java.io.IOException;
 import java.util.ArrayList;

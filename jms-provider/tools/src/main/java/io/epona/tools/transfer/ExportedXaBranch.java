@@ -1,7 +1,7 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.store.XaBranchRecordEncoder.BranchOrigin;
-import io.epona.broker.transaction.XaBranch;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder.BranchOrigin;
+import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import java.util.ArrayList;

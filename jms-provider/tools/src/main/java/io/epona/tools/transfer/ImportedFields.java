@@ -1,7 +1,7 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.store.ConnectionId;
+import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.JmsNameValidator;

@@ -1,7 +1,7 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.transaction.LargeTransactionIterator;
-import io.epona.broker.transaction.XaBranch;
+import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.tools.inspect.OfflineMessageReader;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.epona.tools.transfer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.queue.MessageQueue;
-import io.epona.broker.queue.QueueName;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.store.CronScheduleRecordEncoder;
-import io.epona.broker.store.JournalEffectWriter;
+import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalDamagedRange;

@@ -4,7 +4,7 @@ import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.SimulatedCluster;
 import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.settings.Budgets;
-import io.epona.broker.transport.BrokerTransport;
+import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;

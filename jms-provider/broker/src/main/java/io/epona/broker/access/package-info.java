@@ -1,5 +1,0 @@
-/**
- * The access control state of a running broker: its current users and permissions, and the backoff for failed logins.
- * Entry type: {@link io.epona.broker.access.AccessControl}.
- */
-package io.epona.broker.access;

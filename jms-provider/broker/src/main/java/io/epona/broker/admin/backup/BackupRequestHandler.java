@@ -1,0 +1,138 @@
+package io.epona.broker.admin.backup;
+
+import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.admin.AdminResponseEncoder;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalSegment.SegmentRecords;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.backup.BackupChunk;
+import io.epona.protocol.backup.BackupRange;
+import io.epona.protocol.backup.BackupSnapshot;
+import java.io.IOException;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Serves snapshots of the log to backup clients. No request writes to the journal. Event loop only; the files are read on
+ * a background thread.
+ */
+public final class BackupRequestHandler {
+    private static final long SYNC_POLL_MS = 5;
+
+    private final IndexedJournal log;
+    private final Journal journal;
+    private final boolean isDurable;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final SnapshotLeases leases;
+    private final SnapshotFileReader files = new SnapshotFileReader();
+
+    private int pendingReadCount;
+
+    public BackupRequestHandler(IndexedJournal log, boolean isDurable, BrokerEventLoop loop, EpochClock clock) {
+        this.log = log;
+        this.journal = log.journal();
+        this.isDurable = isDurable;
+        this.loop = loop;
+        this.clock = clock;
+        this.leases = new SnapshotLeases(log.pins(), loop);
+    }
+
+    /**
+     * The snapshot ends at the append position, not at the durable one: the live records of a segment that was just
+     * dropped may have their only copies in between.
+     */
+    public void begin(AdminRequest request) throws RequestRejectedException {
+        request.permissions().requireBackup();
+        if (!isDurable) {
+            throw rejection("broker keeps its messages in memory, so there is nothing to back up");
+        }
+        SnapshotLeases.Lease lease = leases.add(journal.oldestPosition(), journal.appendPosition());
+        request.permissions().audit("backup started", "bytes", lease.end() - lease.start());
+        respondWhenSynced(request, lease, clock.time());
+    }
+
+    /** Until records are synced, a power loss or a failover may give their positions to others. */
+    private void respondWhenSynced(AdminRequest request, SnapshotLeases.Lease lease, long timeMs) {
+        if (!request.isCurrent()) {
+            leases.remove(lease.id());
+        } else if (!leases.has(lease.id())) {
+            request.reject(rejection("journal was not synced in time: waitedMs=" + SnapshotLeases.LEASE_MS));
+        } else if (journal.syncedPosition() < lease.end()) {
+            journal.requestSync();
+            loop.schedule(SYNC_POLL_MS, () -> respondWhenSynced(request, lease, timeMs));
+        } else {
+            boolean isClustered = journal.isReplicated();
+            long origin = isClustered
+                    ? journal.clusterId()
+                    : journal.records(journal.oldestPosition()).journalId();
+            BackupSnapshot snapshot =
+                    new BackupSnapshot(lease.id(), isClustered, origin, lease.start(), lease.end(), timeMs);
+            request.respond(peer -> AdminResponseEncoder.backupBegun(peer, request.number(), snapshot));
+        }
+    }
+
+    public void read(AdminRequest request, BackupRange range) throws RequestRejectedException {
+        request.permissions().requireBackup();
+        SnapshotLeases.Lease lease = leases.require(range.snapshot());
+        long position = range.position();
+        if (position < lease.start() || position >= lease.end() || range.maxLength() < 0) {
+            throw rejection("range is outside the snapshot: position=" + position + " maxLength=" + range.maxLength());
+        } else if (position < journal.oldestPosition()) {
+            throw dropped(position);
+        } else if (pendingReadCount >= 2 * SnapshotLeases.LIMIT) {
+            throw rejection("too many reads of backups are pending: count=" + pendingReadCount);
+        }
+        SegmentRecords records = journal.records(position);
+        leases.renew(lease, records.segment().basePosition());
+        long oldestPosition = journal.oldestPosition();
+        pendingReadCount++;
+        loop.offload(() -> {
+            try {
+                files.forgetBefore(oldestPosition);
+                BackupChunk chunk = files.read(records, range, lease.end());
+                return () -> onRead(request, position, chunk, null);
+            } catch (IOException | RuntimeException e) {
+                return () -> onRead(request, position, null, e);
+            }
+        });
+    }
+
+    /** A segment that the journal still has was not recycled while it was read. */
+    private void onRead(AdminRequest request, long position, BackupChunk chunk, Exception failure) {
+        pendingReadCount--;
+        if (position < journal.oldestPosition()) {
+            request.reject(dropped(position));
+        } else if (failure != null) {
+            request.reject(rejection("broker cannot read its journal: position=" + position + " cause=" + failure));
+        } else {
+            request.respond(peer -> AdminResponseEncoder.backupRead(peer, request.number(), chunk));
+        }
+    }
+
+    public void end(AdminRequest request, long snapshot) throws RequestRejectedException {
+        request.permissions().requireBackup();
+        if (leases.remove(snapshot)) {
+            request.permissions().audit("backup ended");
+        }
+        request.done();
+    }
+
+    /** A time in the future would silence the alert for the age of the last backup. */
+    public void complete(AdminRequest request, long timeMs) throws RequestRejectedException {
+        request.permissions().requireBackup();
+        log.onBackedUp(Math.min(timeMs, clock.time()));
+        request.done();
+    }
+
+    private static RequestRejectedException dropped(long position) {
+        return rejection(
+                "broker has dropped a segment of the snapshot, since its disk is nearly full: position=" + position);
+    }
+
+    private static RequestRejectedException rejection(String reason) {
+        return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, reason);
+    }
+}

@@ -1,0 +1,64 @@
+package io.epona.broker.admin.backup;
+
+import io.epona.journal.JournalSegment;
+import io.epona.journal.JournalSegment.SegmentRecords;
+import io.epona.protocol.backup.BackupChunk;
+import io.epona.protocol.backup.BackupRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.TreeMap;
+
+/** Reads and hashes the synced part of segment files. Blocks; confined to the broker's thread for blocking work. */
+final class SnapshotFileReader {
+    private static final int BLOCK_LENGTH = 256 * 1024;
+
+    /**
+     * The last digest of each segment, by base position. Synced bytes never change, so repeated backups make the broker
+     * read only what is new.
+     */
+    private final TreeMap<Long, Digest> digests = new TreeMap<>();
+
+    private record Digest(long position, int length, byte[] value) {}
+
+    void forgetBefore(long position) {
+        digests.headMap(position).clear();
+    }
+
+    BackupChunk read(SegmentRecords records, BackupRange range, long snapshotEnd) throws IOException {
+        JournalSegment segment = records.segment();
+        long recordsEnd = Math.min(records.end(), snapshotEnd);
+        int length = (int) Math.max(0, Math.min(range.maxLength(), recordsEnd - range.position()));
+        byte[] content;
+        if (range.isDigest()) {
+            content = digest(records, range.position(), length);
+        } else {
+            content = new byte[Math.min(length, BackupRange.MAX_CHUNK_LENGTH)];
+            records.readRaw(range.position(), ByteBuffer.wrap(content));
+            if (content.length > 0 && range.position() + content.length == recordsEnd) {
+                // Only the client would notice damage in the raw bytes, and it cannot start the repair.
+                records.verify();
+            }
+        }
+        return new BackupChunk(recordsEnd, segment.basePosition() + segment.length(), content);
+    }
+
+    private byte[] digest(SegmentRecords records, long position, int length) throws IOException {
+        long base = records.segment().basePosition();
+        Digest known = digests.get(base);
+        if (known == null || known.position() != position || known.length() != length) {
+            MessageDigest digest = BackupRange.newDigest();
+            ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_LENGTH, length));
+            for (int done = 0; done < length; done += block.limit()) {
+                records.readRaw(position + done, block.clear().limit(Math.min(block.capacity(), length - done)));
+                digest.update(block.flip());
+            }
+            known = new Digest(position, length, digest.digest());
+            // A digest of damaged bytes is not kept, so that the damage is reported by each run that it fails.
+            if (records.verify()) {
+                digests.put(base, known);
+            }
+        }
+        return known.value();
+    }
+}

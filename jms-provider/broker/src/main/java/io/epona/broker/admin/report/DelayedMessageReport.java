@@ -1,0 +1,85 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+
+/** Reports the delayed messages of one queue, in the order in which they would be delivered without their delay. */
+final class DelayedMessageReport implements Report {
+    private static final List<String> COLUMNS =
+            List.of("messageId", "dueMs", "timestampMs", "deliveries", "priority", "bytes", "type", "correlationId");
+    /** A cursor is the count of finished priorities followed by a message number of this many bits. */
+    private static final int NUMBER_BITS = 56;
+
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+    private final EncodedMessage encoded = new EncodedMessage();
+
+    DelayedMessageReport(DestinationRegistry destinations, DeliveryScheduler deliveries) {
+        this.destinations = destinations;
+        this.deliveries = deliveries;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+        PermissionScope scope;
+        try {
+            scope = PermissionScope.parse(about);
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
+        }
+        MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
+        if (queue == null || !page.viewer().mayReadMessages(scope)) {
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + about);
+        }
+        int top = MessageQueue.PRIORITIES - 1;
+        long number = after & (1L << NUMBER_BITS) - 1;
+        QueueIterator walk = new QueueIterator(queue, Long.MAX_VALUE, top - (int) (after >>> NUMBER_BITS), number);
+        QueueScanBudget budget = new QueueScanBudget();
+        budget.refill(1);
+        while (!page.isFull() && queue.delayedCount() > 0 && walk.next(budget)) {
+            if (walk.chunk().dueMs(walk.index()) != 0) {
+                add(page, walk.chunk(), walk.index());
+            }
+        }
+        if (!walk.isAtEnd() && queue.delayedCount() > 0) {
+            page.continueAfter((long) (top - walk.priority()) << NUMBER_BITS | walk.number());
+        }
+    }
+
+    private void add(ReportPageBuilder page, QueueEntryChunk chunk, int index) {
+        StoredMessage message = deliveries.stored(chunk, index);
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        page.add(
+                encoded.text(MessagePart.MESSAGE_ID),
+                chunk.dueMs(index),
+                encoded.timestampMs(),
+                (long) chunk.deliveryCount(index),
+                (long) encoded.priority(),
+                (long) chunk.length(index),
+                encoded.text(MessagePart.TYPE),
+                encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID));
+    }
+}

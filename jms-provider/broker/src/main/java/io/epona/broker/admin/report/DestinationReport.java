@@ -1,0 +1,209 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.DequeueCounters;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.storage.archive.HistoryArchive;
+import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueStatistics;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.Retention;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Reports queues and topics in creation order. A topic's figures are the sums over its subscriptions, except for
+ * wildcard subscriptions, which count toward their pattern.
+ */
+final class DestinationReport implements Report {
+    private static final List<String> COLUMNS = List.of(
+            "destination",
+            "messages",
+            "bytes",
+            "inFlight",
+            "delayed",
+            "oldestMs",
+            "consumers",
+            "subscriptions",
+            "received",
+            "acknowledged",
+            "redelivered",
+            "deadLettered",
+            "expired",
+            "deadLetterQueue",
+            "paused",
+            "pauseReason",
+            "maxMessages",
+            "maxBytes",
+            "maxAgeMs",
+            "atLimit",
+            "limited",
+            "retainedBytes");
+
+    /** The maximum destination numbers examined for one page, including those of deleted destinations. */
+    private static final int SCAN_LIMIT = 2_000;
+
+    private final DestinationRegistry destinations;
+    private final DestinationPolicyResolver policies;
+    private final DeliveryStatistics traffic;
+    private final HistoryArchive archive;
+    private final EpochClock clock;
+
+    DestinationReport(
+            DestinationRegistry destinations,
+            DestinationPolicyResolver policies,
+            DeliveryStatistics traffic,
+            HistoryArchive archive,
+            EpochClock clock) {
+        this.archive = archive;
+        this.destinations = destinations;
+        this.policies = policies;
+        this.traffic = traffic;
+        this.clock = clock;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+        if (!about.isEmpty()) {
+            fill(page, about);
+            return;
+        }
+        int last = destinations.lastNumber();
+        int number = (int) after;
+        for (int looked = 0; number < last && looked < SCAN_LIMIT && !page.isFull(); looked++) {
+            number++;
+            MessageQueue queue = destinations.queueByNumber(number);
+            Topic topic = queue == null ? destinations.topicByNumber(number) : null;
+            if (topic != null && page.shows(PermissionScope.topic(topic.name()))) {
+                add(page, topic);
+            } else if (queue != null
+                    && !queue.fullName().isTopic()
+                    && page.shows(PermissionScope.queue(queue.name()))) {
+                add(page, queue);
+            }
+        }
+        if (number < last) {
+            page.continueAfter(number);
+        }
+    }
+
+    private void fill(ReportPageBuilder page, String about) throws RequestRejectedException {
+        PermissionScope scope = Report.scope(about);
+        MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
+        Topic topic = scope.kind() == PermissionScope.Kind.TOPIC ? destinations.findTopic(scope.name()) : null;
+        if (!page.shows(scope) || queue == null && topic == null) {
+            throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
+        } else if (queue == null) {
+            add(page, topic);
+        } else {
+            add(page, queue);
+        }
+    }
+
+    private void add(ReportPageBuilder page, MessageQueue queue) {
+        QueueStatistics figures = QueueStatistics.of(queue);
+        DequeueCounters exits = traffic.of(queue);
+        DestinationProperties properties = policies.properties(queue.name(), false);
+        DestinationLimits limits = policies.limits(queue.name(), false);
+        page.add(
+                queue.fullName().uri(),
+                figures.messages(),
+                figures.bytes(),
+                figures.inFlight(),
+                figures.delayed(),
+                figures.oldestAgeMs(clock.time(), destinations.targets().ages()),
+                figures.consumers(),
+                0L,
+                figures.added(),
+                exits.acknowledged(figures.removed()),
+                exits.redelivered(),
+                exits.deadLettered(),
+                exits.expired(),
+                policies.isForDeadLetters(queue.name()),
+                properties.paused(),
+                properties.pauseReason(),
+                limits.maxMessages(),
+                limits.maxBytes(),
+                limits.maxAgeMs(),
+                limits.atLimit().label(),
+                exits.evicted(),
+                retainedBytes(queue.number()));
+    }
+
+    private void add(ReportPageBuilder page, Topic topic) {
+        List<MessageQueue> subscriptions = topic.ownSubscriptions();
+        QueueStatistics figures = QueueStatistics.NONE;
+        DestinationProperties properties = policies.properties(topic.name(), true);
+        DestinationLimits limits = policies.limits(topic.name(), true);
+        DequeueCounters ended = traffic.ofEnded(topic.name());
+        long acknowledged = ended.acknowledged(0);
+        long redelivered = ended.redelivered();
+        long deadLettered = ended.deadLettered();
+        long limited = ended.evicted();
+        long expired = ended.expired();
+        for (int i = 0; i < subscriptions.size(); i++) {
+            QueueStatistics each = QueueStatistics.of(subscriptions.get(i));
+            DequeueCounters exits = traffic.of(subscriptions.get(i));
+            figures = figures.plus(each);
+            acknowledged += exits.acknowledged(each.removed());
+            redelivered += exits.redelivered();
+            deadLettered += exits.deadLettered();
+            limited += exits.evicted();
+            expired += exits.expired();
+        }
+        page.add(
+                "topic://" + topic.name(),
+                figures.messages(),
+                figures.bytes(),
+                figures.inFlight(),
+                figures.delayed(),
+                figures.oldestAgeMs(clock.time(), destinations.targets().ages()),
+                figures.consumers(),
+                (long) subscriptions.size(),
+                topic.publishedCount(),
+                acknowledged,
+                redelivered,
+                deadLettered,
+                expired,
+                false,
+                properties.paused(),
+                properties.pauseReason(),
+                limits.maxMessages(),
+                limits.maxBytes(),
+                limits.maxAgeMs(),
+                limits.atLimit().label(),
+                limited,
+                retainedBytes(topic.number()));
+    }
+
+    private long retainedBytes(int destination) {
+        RetainedDestination retained = archive.find(destination);
+        if (retained == null) {
+            return 0;
+        }
+        Retention retention = policies.retention(retained.name(), !retained.isQueue());
+        return retained.sizes()
+                .bytesAfter(retained.sizes()
+                        .expiredUpTo(
+                                retention, clock.time(), destinations.targets().ages()));
+    }
+}

@@ -1,0 +1,81 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.PermissionScope;
+import java.util.List;
+
+/**
+ * Reports from when the history of a destination is complete or, without an argument, that of each. There is no row for one
+ * that is unknown, a wildcard, or not visible.
+ */
+final class HistoryStartReport implements Report {
+    private static final long MICROS_PER_MS = 1_000;
+
+    /** How many destination numbers one page looks at. */
+    private static final int SCAN_LIMIT = 1_000;
+
+    private final DestinationRegistry destinations;
+    private final MessageHistoryMetadata history;
+
+    HistoryStartReport(DestinationRegistry destinations, MessageHistoryMetadata history) {
+        this.destinations = destinations;
+        this.history = history;
+    }
+
+    @Override
+    public List<String> columns() {
+        return List.of("destination", "completeFromMs");
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+        if (!about.isEmpty()) {
+            add(page, Report.scope(about));
+            return;
+        }
+        long number = Math.max(0, after);
+        for (int looked = 0; number < destinations.lastNumber() && looked < SCAN_LIMIT && !page.isFull(); looked++) {
+            number++;
+            MessageQueue queue = destinations.queueByNumber((int) number);
+            Topic topic = destinations.topicByNumber((int) number);
+            if (topic != null) {
+                add(page, PermissionScope.topic(topic.name()));
+            } else if (queue != null && !queue.fullName().isTopic()) {
+                add(page, PermissionScope.queue(queue.name()));
+            }
+        }
+        if (number < destinations.lastNumber()) {
+            page.continueAfter(number);
+        }
+    }
+
+    private void add(ReportPageBuilder page, PermissionScope scope) {
+        SendDestination destination = page.shows(scope) ? find(scope) : null;
+        if (destination != null) {
+            page.add(scope.toString(), (history.oldestStart(destination.number(), destination.isQueue(), destination.name()) + MICROS_PER_MS - 1) / MICROS_PER_MS);
+        }
+    }
+
+    private SendDestination find(PermissionScope scope) {
+        if (scope.kind() == PermissionScope.Kind.QUEUE) {
+            MessageQueue queue = destinations.findQueue(scope.name());
+            return queue == null ? null : destinations.targets().of(queue);
+        }
+        Topic topic = destinations.findTopic(scope.name());
+        return topic == null || topic.isPattern()
+                ? null
+                : destinations.targets().of(topic);
+    }
+}

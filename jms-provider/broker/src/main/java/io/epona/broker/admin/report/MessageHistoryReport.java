@@ -1,0 +1,175 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.history.search.StoredMessageSearch;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.report.PagedSearchCache;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.users.PermissionScope;
+import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reports the messages in the log, consumed or not. The argument has four space-separated parts: a destination or
+ * {@code *}, start and end time in milliseconds, and a selector. A destination with spaces is in double quotes,
+ * with its own quotes doubled. Each page reads a bounded part of the log.
+ */
+final class MessageHistoryReport implements Report {
+    private static final List<String> COLUMNS = List.of(
+            "messageId", "destination", "cameMs", "state", "bytes", "priority", "timestampMs", "type", "correlationId");
+    private static final int PIECE_LENGTH = 512 * 1024;
+    private static final Pattern ARGUMENT =
+            Pattern.compile("(?:\"((?:[^\"]++|\"\")*+)\"|([^ ]+)) ([^ ]+) ([^ ]+)(?: (.*))?", Pattern.DOTALL);
+
+    private final SentMessageRouter publisher;
+    private final IndexedJournal log;
+    private final MessageHistoryMetadata history;
+    private final MessageAges ages;
+    private final boolean isDurable;
+    private final PagedSearchCache<Search> searches = new PagedSearchCache<>();
+    private final EncodedMessage encoded = new EncodedMessage();
+
+    /** @param isDurable whether there is a log on disk */
+    MessageHistoryReport(
+            SentMessageRouter publisher,
+            IndexedJournal log,
+            MessageHistoryMetadata history,
+            MessageAges ages,
+            boolean isDurable) {
+        this.ages = ages;
+        this.history = history;
+        this.publisher = publisher;
+        this.log = log;
+        this.isDurable = isDurable;
+    }
+
+    /** @param destination null for all destinations */
+    private record Search(PermissionScope destination, long last, MessageSelector selector, StoredMessageSearch past) {}
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+        Search search = after == 0 ? begin(about) : searches.take(after);
+        if (search == null || search.past().isLost()) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
+        }
+        try {
+            search.past().refill(PIECE_LENGTH);
+            while (!page.isFull() && search.past().next(search.last())) {
+                add(page, search);
+            }
+        } catch (JournalFailedException e) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
+        }
+        if (!search.past().isAtEnd()) {
+            page.continueAfter(searches.keep(search));
+        }
+    }
+
+    private Search begin(String about) throws RequestRejectedException {
+        if (!isDurable) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+        }
+        Matcher words = ARGUMENT.matcher(about);
+        try {
+            if (!words.matches()) {
+                throw new IllegalArgumentException("too few words");
+            }
+            String uri =
+                    words.group(1) == null ? words.group(2) : words.group(1).replace("\"\"", "\"");
+            PermissionScope destination = uri.equals("*") ? null : PermissionScope.parse(uri);
+            long after = Math.max(1, ages.lastNumberBefore(Long.parseLong(words.group(3))));
+            long toMs = Long.parseLong(words.group(4));
+            MessageSelector selector = SelectorTextParser.parse(Objects.requireNonNullElse(words.group(5), ""));
+            StoredMessageSearch past = new StoredMessageSearch(
+                    log,
+                    history,
+                    after,
+                    after,
+                    log.queryFor(selector),
+                    each -> destination == null || destination.equals(scopeOf(each)));
+            return new Search(destination, toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs), selector, past);
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "expected a destination or *, two times in ms and a selector: about=\"" + about + '"');
+        }
+    }
+
+    private static PermissionScope scopeOf(RetainedDestination each) {
+        return each.isQueue() ? PermissionScope.queue(each.name()) : PermissionScope.topic(each.name());
+    }
+
+    private void add(ReportPageBuilder page, Search search) {
+        StoredMessage message = search.past().message();
+        MessageSelector selector = search.selector();
+        if (selector != null && !selector.matches(message.buffer(), message.offset(), message.length())) {
+            return;
+        }
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        String name = encoded.text(MessagePart.DESTINATION);
+        PermissionScope destination = encoded.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
+        boolean isMeant = (search.destination() == null || search.destination().equals(destination))
+                && page.viewer().mayReadMessages(destination);
+        String state = isMeant ? state(search.past(), message) : null;
+        if (state != null) {
+            page.add(
+                    encoded.text(MessagePart.MESSAGE_ID),
+                    destination.toString(),
+                    ages.arrivalMs(search.past().found()),
+                    state,
+                    (long) message.length(),
+                    (long) encoded.priority(),
+                    encoded.timestampMs(),
+                    encoded.text(MessagePart.TYPE),
+                    encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID));
+        }
+    }
+
+    /**
+     * Returns the message's state in the queue or subscription that lags most; null if the scan will meet the message
+     * again.
+     */
+    private String state(StoredMessageSearch past, StoredMessage message) {
+        String[] state = {"gone"};
+        boolean[] comesAgain = {false};
+        for (MessageQueue queue : publisher.queuesOf(message)) {
+            queue.visit(past.found(), encoded.priority(), (chunk, index) -> {
+                comesAgain[0] |= past.isRepeatedAt(chunk.position(index));
+                if (chunk.dueMs(index) != 0) {
+                    state[0] = "delayed";
+                } else if (!chunk.isInFlight(index)) {
+                    state[0] = "waiting";
+                } else if (state[0].equals("gone")) {
+                    state[0] = "inFlight";
+                }
+            });
+        }
+        return comesAgain[0] ? null : state[0];
+    }
+}

@@ -1,0 +1,39 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.runtime.MessageStageLatencies.Stage;
+import io.epona.journal.timing.DurationHistogram;
+import java.util.List;
+
+/** Reports the latency histogram of each message stage, in the form of {@link FsyncLatencyReport}. */
+final class MessageStageLatencyReport implements Report {
+    private static final List<String> COLUMNS = List.of("stage", "upToNs", "count", "sumNs");
+    private static final Stage[] STAGES = Stage.values();
+
+    private final MessageStageLatencies stages;
+
+    MessageStageLatencyReport(MessageStageLatencies stages) {
+        this.stages = stages;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) {
+        int size = stages.of(STAGES[0]).size();
+        for (int at = (int) after; at < size * STAGES.length; at++) {
+            if (page.isFull()) {
+                page.continueAfter(at);
+                return;
+            }
+            Stage stage = STAGES[at / size];
+            DurationHistogram times = stages.of(stage);
+            page.add(stage.label(), times.boundNs(at % size), times.count(at % size), times.sumNs());
+        }
+    }
+}

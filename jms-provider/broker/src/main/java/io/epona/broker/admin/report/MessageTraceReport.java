@@ -1,0 +1,67 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.history.search.MessageTracer;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.runtime.report.PagedSearchCache;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+
+/** Reports the lifecycle of one message, as far as the log records it. Each page reads a bounded part of the log. */
+final class MessageTraceReport implements Report {
+    private static final List<String> COLUMNS = List.of("timeMs", "event", "destination", "detail", "subscription");
+    private static final int PIECE_LENGTH = 512 * 1024;
+
+    private final DestinationRegistry destinations;
+    private final DeliveryScheduler deliveries;
+    private final IndexedJournal log;
+    private final MessageHistoryMetadata history;
+    private final boolean isDurable;
+    private final PagedSearchCache<MessageTracer> searches = new PagedSearchCache<>();
+
+    /** @param isDurable whether there is a log on disk */
+    MessageTraceReport(
+            DestinationRegistry destinations,
+            DeliveryScheduler deliveries,
+            IndexedJournal log,
+            MessageHistoryMetadata history,
+            boolean isDurable) {
+        this.history = history;
+        this.destinations = destinations;
+        this.deliveries = deliveries;
+        this.log = log;
+        this.isDurable = isDurable;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+        if (!isDurable) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
+        }
+        MessageTracer trace =
+                after == 0 ? new MessageTracer(log, history, destinations, deliveries, about) : searches.take(after);
+        if (trace == null || trace.isLost()) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);
+        }
+        try {
+            trace.read(PIECE_LENGTH, page);
+        } catch (JournalFailedException e) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
+        }
+        if (!trace.isAtEnd()) {
+            page.continueAfter(searches.keep(trace));
+        }
+    }
+}

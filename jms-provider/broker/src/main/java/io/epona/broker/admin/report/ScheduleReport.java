@@ -1,0 +1,56 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.destination.schedule.CronSchedule;
+import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.users.PermissionScope;
+import java.util.List;
+
+/** Reports the schedules, ordered by name. */
+final class ScheduleReport implements Report {
+    private static final List<String> COLUMNS =
+            List.of("name", "cron", "zone", "destination", "nextMs", "body", "bodyLength");
+
+    private final CronScheduler timetable;
+
+    ScheduleReport(CronScheduler timetable) {
+        this.timetable = timetable;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public boolean isByDestination() {
+        return true;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) {
+        int at = 0;
+        for (CronSchedule schedule : timetable.schedules().all()) {
+            if (at++ < after) {
+                continue;
+            } else if (page.isFull()) {
+                page.continueAfter(at - 1L);
+                return;
+            }
+            PermissionScope scope = schedule.isForQueue()
+                    ? PermissionScope.queue(schedule.destination())
+                    : PermissionScope.topic(schedule.destination());
+            if (page.shows(scope)) {
+                page.add(
+                        schedule.name(),
+                        schedule.cron().toString(),
+                        schedule.cron().zone().getId(),
+                        schedule.uri(),
+                        timetable.nextMs(schedule),
+                        page.viewer().mayReadMessages(scope) ? schedule.body() : "",
+                        (long) schedule.body().length());
+            }
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** Reads retained messages from the journal for replays, seeks and catch-up subscriptions. Event loop only. */
-package io.epona.broker.catchup;

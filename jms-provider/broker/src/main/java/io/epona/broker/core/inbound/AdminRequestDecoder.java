@@ -1,0 +1,334 @@
+package io.epona.broker.core.inbound;
+
+import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.admin.BrokerControlHandler;
+import io.epona.broker.admin.BulkCursor;
+import io.epona.broker.admin.BulkMessageOperations;
+import io.epona.broker.admin.BulkRequest;
+import io.epona.broker.admin.DestinationAdminHandler;
+import io.epona.broker.admin.DestinationLister;
+import io.epona.broker.admin.ReplayRequestHandler;
+import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
+import io.epona.broker.admin.report.ReportRequestHandler;
+import io.epona.broker.admin.ScheduleRequestHandler;
+import io.epona.broker.admin.SubscriptionAdminHandler;
+import io.epona.broker.admin.SubscriptionSeekHandler;
+import io.epona.broker.admin.backup.BackupRequestHandler;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ResponseSender;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.backup.BackupRange;
+import io.epona.protocol.wire.BackupCompletedDecoder;
+import io.epona.protocol.wire.BeginBackupDecoder;
+import io.epona.protocol.wire.CloseConnectionDecoder;
+import io.epona.protocol.wire.CreateDestinationDecoder;
+import io.epona.protocol.wire.CreateScheduleDecoder;
+import io.epona.protocol.wire.DeleteDestinationDecoder;
+import io.epona.protocol.wire.DeleteScheduleDecoder;
+import io.epona.protocol.wire.DeleteSubscriptionDecoder;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.EndBackupDecoder;
+import io.epona.protocol.wire.InspectDecoder;
+import io.epona.protocol.wire.ListDestinationsDecoder;
+import io.epona.protocol.wire.ListSubscriptionsDecoder;
+import io.epona.protocol.wire.LocateMessageDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.MoveMessagesDecoder;
+import io.epona.protocol.wire.PurgeMessagesDecoder;
+import io.epona.protocol.wire.PurgeSubscriptionDecoder;
+import io.epona.protocol.wire.ReadBackupDecoder;
+import io.epona.protocol.wire.ReloadDecoder;
+import io.epona.protocol.wire.ReplayMessagesDecoder;
+import io.epona.protocol.wire.RescheduleMessagesDecoder;
+import io.epona.protocol.wire.SeekSubscriptionDecoder;
+import io.epona.protocol.wire.SetPropertiesDecoder;
+import io.epona.protocol.wire.StepDownDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+
+/**
+ * Decodes administrative requests, and calls their handlers with plain values. A frame is decoded whole before its handler
+ * runs, so a truncated one changes nothing. Variable-length fields must be read in the order of the schema. Event loop only.
+ */
+public final class AdminRequestDecoder {
+    private final ResponseSender responses;
+    private final DestinationAdminHandler destinations;
+    private final BulkMessageOperations bulkOperations;
+    private final SubscriptionAdminHandler subscriptions;
+    private final ReplayRequestHandler replays;
+    private final SubscriptionSeekHandler seeks;
+    private final ScheduleRequestHandler schedules;
+    private final ReportRequestHandler reports;
+    private final BrokerControlHandler control;
+    private final BackupRequestHandler backups;
+
+    public AdminRequestDecoder(
+            ResponseSender responses,
+            DestinationAdminHandler destinations,
+            BulkMessageOperations bulkOperations,
+            SubscriptionAdminHandler subscriptions,
+            ReplayRequestHandler replays,
+            SubscriptionSeekHandler seeks,
+            ScheduleRequestHandler schedules,
+            ReportRequestHandler reports,
+            BrokerControlHandler control,
+            BackupRequestHandler backups) {
+        this.responses = responses;
+        this.destinations = destinations;
+        this.bulkOperations = bulkOperations;
+        this.subscriptions = subscriptions;
+        this.replays = replays;
+        this.seeks = seeks;
+        this.schedules = schedules;
+        this.reports = reports;
+        this.control = control;
+        this.backups = backups;
+    }
+
+    /** @throws ProtocolViolationException if the frame is not an administrative request */
+    void handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        switch (header.templateId()) {
+            case ListDestinationsDecoder.TEMPLATE_ID ->
+                decode(connection, new ListDestinationsDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ListSubscriptionsDecoder.TEMPLATE_ID ->
+                decode(connection, new ListSubscriptionsDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CreateDestinationDecoder.TEMPLATE_ID ->
+                decode(connection, new CreateDestinationDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case DeleteDestinationDecoder.TEMPLATE_ID ->
+                decode(connection, new DeleteDestinationDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case SetPropertiesDecoder.TEMPLATE_ID ->
+                decode(connection, new SetPropertiesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case PurgeMessagesDecoder.TEMPLATE_ID ->
+                decode(connection, new PurgeMessagesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case MoveMessagesDecoder.TEMPLATE_ID ->
+                decode(connection, new MoveMessagesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case RescheduleMessagesDecoder.TEMPLATE_ID ->
+                decode(connection, new RescheduleMessagesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case PurgeSubscriptionDecoder.TEMPLATE_ID ->
+                decode(connection, new PurgeSubscriptionDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case DeleteSubscriptionDecoder.TEMPLATE_ID ->
+                decode(connection, new DeleteSubscriptionDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ReplayMessagesDecoder.TEMPLATE_ID ->
+                decode(connection, new ReplayMessagesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case LocateMessageDecoder.TEMPLATE_ID ->
+                decode(connection, new LocateMessageDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case SeekSubscriptionDecoder.TEMPLATE_ID ->
+                decode(connection, new SeekSubscriptionDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CreateScheduleDecoder.TEMPLATE_ID ->
+                decode(connection, new CreateScheduleDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case DeleteScheduleDecoder.TEMPLATE_ID ->
+                decode(connection, new DeleteScheduleDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case InspectDecoder.TEMPLATE_ID ->
+                decode(connection, new InspectDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CloseConnectionDecoder.TEMPLATE_ID ->
+                decode(connection, new CloseConnectionDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ReloadDecoder.TEMPLATE_ID ->
+                decode(connection, new ReloadDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case StepDownDecoder.TEMPLATE_ID ->
+                decode(connection, new StepDownDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BeginBackupDecoder.TEMPLATE_ID ->
+                decode(connection, new BeginBackupDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ReadBackupDecoder.TEMPLATE_ID ->
+                decode(connection, new ReadBackupDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case EndBackupDecoder.TEMPLATE_ID ->
+                decode(connection, new EndBackupDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BackupCompletedDecoder.TEMPLATE_ID ->
+                decode(connection, new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            default ->
+                throw new ProtocolViolationException(
+                        ErrorCode.MALFORMED_FRAME, "unknown template: template=" + header.templateId());
+        }
+    }
+
+    /** The call of a handler, which responds unless it throws. */
+    private interface HandlerCall {
+        void run(AdminRequest request) throws RequestRejectedException;
+    }
+
+    private void run(BrokerConnection connection, long number, HandlerCall call) {
+        AdminRequest request = new AdminRequest(responses, connection, number);
+        try {
+            call.run(request);
+        } catch (RequestRejectedException e) {
+            request.reject(e);
+        }
+    }
+
+    private static DestinationKind kind(Supplier<DestinationKind> field) {
+        return EnumFieldDecoder.of(field, DestinationKind.NULL_VAL);
+    }
+
+    private void decode(BrokerConnection connection, ListDestinationsDecoder frame) {
+        DestinationLister.Query query = new DestinationLister.Query(
+                kind(frame::kind), kind(frame::afterKind), frame.maxRows(), frame.afterName(), frame.pattern());
+        run(connection, frame.request(), request -> destinations.list(request, query));
+    }
+
+    private void decode(BrokerConnection connection, ListSubscriptionsDecoder frame) {
+        String topic = frame.topic();
+        SubscriptionKey after = new SubscriptionKey(frame.afterClientId(), frame.afterName());
+        run(
+                connection,
+                frame.request(),
+                request -> destinations.listSubscriptions(request, topic, after, frame.maxRows()));
+    }
+
+    private void decode(BrokerConnection connection, CreateDestinationDecoder frame) {
+        run(connection, frame.request(), request -> destinations.create(request, kind(frame::kind), frame.name()));
+    }
+
+    private void decode(BrokerConnection connection, DeleteDestinationDecoder frame) {
+        run(
+                connection,
+                frame.request(),
+                request -> destinations.delete(request, kind(frame::kind), frame.name(), frame.force() != 0));
+    }
+
+    private void decode(BrokerConnection connection, SetPropertiesDecoder frame) {
+        DestinationKind kind = kind(frame::kind);
+        Map<String, String> changes = new HashMap<>();
+        for (SetPropertiesDecoder.ChangesDecoder change : frame.changes()) {
+            boolean isRemoved = change.takenBack() != 0;
+            String key = change.key();
+            String value = change.value();
+            changes.put(key, isRemoved ? null : value);
+        }
+        run(
+                connection,
+                frame.request(),
+                request -> destinations.setProperties(request, kind, frame.name(), frame.create() != 0, changes));
+    }
+
+    private void decode(BrokerConnection connection, PurgeMessagesDecoder frame) {
+        BulkCursor cursor = new BulkCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
+        String queue = frame.queue();
+        BulkRequest purge = BulkRequest.purge(frame.maxMessages(), cursor, frame.selector(), frame.force() == 1);
+        run(connection, frame.request(), request -> bulkOperations.sweep(request, queue, purge));
+    }
+
+    private void decode(BrokerConnection connection, MoveMessagesDecoder frame) {
+        BulkCursor cursor = new BulkCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
+        String queue = frame.queue();
+        BulkRequest move = BulkRequest.move(frame.maxMessages(), cursor, frame.selector(), frame.target());
+        run(connection, frame.request(), request -> bulkOperations.sweep(request, queue, move));
+    }
+
+    private void decode(BrokerConnection connection, RescheduleMessagesDecoder frame) {
+        BulkCursor cursor = new BulkCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
+        String queue = frame.queue();
+        BulkRequest reschedule = BulkRequest.reschedule(frame.maxMessages(), cursor, frame.selector(), frame.dueMs());
+        run(connection, frame.request(), request -> bulkOperations.sweep(request, queue, reschedule));
+    }
+
+    private void decode(BrokerConnection connection, PurgeSubscriptionDecoder frame) {
+        BulkCursor cursor = new BulkCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
+        SubscriptionKey key = new SubscriptionKey(frame.clientId(), frame.subscription());
+        BulkRequest purge = BulkRequest.purge(frame.maxMessages(), cursor, frame.selector(), false);
+        run(connection, frame.request(), request -> subscriptions.purge(request, key, purge, frame.all() != 0));
+    }
+
+    private void decode(BrokerConnection connection, DeleteSubscriptionDecoder frame) {
+        SubscriptionKey key = new SubscriptionKey(frame.clientId(), frame.subscription());
+        run(connection, frame.request(), request -> subscriptions.delete(request, key, frame.force() != 0));
+    }
+
+    private void decode(BrokerConnection connection, ReplayMessagesDecoder frame) {
+        PermissionScope source = kind(frame::kind) == DestinationKind.TOPIC
+                ? PermissionScope.topic(frame.source())
+                : PermissionScope.queue(frame.source());
+        ReplayParameters replay = new ReplayParameters(
+                frame.replay(),
+                frame.afterMessage(),
+                frame.fromMs(),
+                frame.toMs(),
+                source,
+                frame.selector(),
+                frame.target());
+        run(connection, frame.request(), request -> replays.replay(request, replay, frame.name(), frame.forget() == 1));
+    }
+
+    private void decode(BrokerConnection connection, LocateMessageDecoder frame) {
+        run(
+                connection,
+                frame.request(),
+                request -> seeks.locate(
+                        request, kind(frame::kind), frame.destination(), frame.messageId(), frame.afterMessage()));
+    }
+
+    private void decode(BrokerConnection connection, SeekSubscriptionDecoder frame) {
+        run(
+                connection,
+                frame.request(),
+                request -> seeks.seek(request, frame.clientId(), frame.subscription(), frame.from()));
+    }
+
+    private void decode(BrokerConnection connection, CreateScheduleDecoder frame) {
+        DestinationKind kind = kind(frame::kind);
+        Map<String, String> properties = new TreeMap<>();
+        for (CreateScheduleDecoder.PropertiesDecoder property : frame.properties()) {
+            properties.put(property.key(), property.value());
+        }
+        ScheduleRequestHandler.Definition schedule = new ScheduleRequestHandler.Definition(
+                kind, properties, frame.name(), frame.cron(), frame.zone(), frame.destination(), body(frame));
+        run(connection, frame.request(), request -> schedules.create(request, schedule));
+    }
+
+    private static String body(CreateScheduleDecoder frame) {
+        int length = frame.bodyLength();
+        // Before allocating: a malformed frame may claim gigabytes.
+        frame.buffer().boundsCheck(frame.limit() + CreateScheduleDecoder.bodyHeaderLength(), length);
+        byte[] body = new byte[length];
+        frame.getBody(body, 0, length);
+        return new String(body, StandardCharsets.UTF_8);
+    }
+
+    private void decode(BrokerConnection connection, DeleteScheduleDecoder frame) {
+        run(connection, frame.request(), request -> schedules.delete(request, frame.name()));
+    }
+
+    private void decode(BrokerConnection connection, InspectDecoder frame) {
+        run(
+                connection,
+                frame.request(),
+                request -> reports.inspect(request, frame.report(), frame.about(), frame.after(), frame.maxRows()));
+    }
+
+    private void decode(BrokerConnection connection, CloseConnectionDecoder frame) {
+        run(connection, frame.request(), request -> control.closeConnection(request, frame.connection()));
+    }
+
+    private void decode(BrokerConnection connection, ReloadDecoder frame) {
+        run(connection, frame.request(), control::reload);
+    }
+
+    private void decode(BrokerConnection connection, StepDownDecoder frame) {
+        run(connection, frame.request(), request -> control.stepDown(request, frame.term()));
+    }
+
+    private void decode(BrokerConnection connection, BeginBackupDecoder frame) {
+        run(connection, frame.request(), request -> request.check(() -> backups.begin(request)));
+    }
+
+    private void decode(BrokerConnection connection, ReadBackupDecoder frame) {
+        BackupRange range = BackupRange.decode(frame);
+        run(connection, frame.request(), request -> request.check(() -> backups.read(request, range)));
+    }
+
+    private void decode(BrokerConnection connection, EndBackupDecoder frame) {
+        long snapshot = frame.snapshot();
+        run(connection, frame.request(), request -> request.check(() -> backups.end(request, snapshot)));
+    }
+
+    private void decode(BrokerConnection connection, BackupCompletedDecoder frame) {
+        long timeMs = frame.timeMs();
+        run(connection, frame.request(), request -> request.check(() -> backups.complete(request, timeMs)));
+    }
+}

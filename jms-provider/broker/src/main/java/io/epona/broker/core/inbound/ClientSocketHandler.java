@@ -1,0 +1,309 @@
+package io.epona.broker.core.inbound;
+
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.SendDestinationRegistry;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.RequestFailureGuard;
+import io.epona.broker.session.SlowConsumerEvent;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.users.SecurityAuditLog;
+import io.epona.broker.users.User;
+import io.epona.buffer.BufferBoundsException;
+import io.epona.journal.timing.FlightRecorderDetector;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ConnectionEnding;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.FrameCpuPrefetcher;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Handles one client socket from accept to close: the handshake, heartbeats and protocol violations. Event loop only.
+ */
+public final class ClientSocketHandler {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ClientSocketHandler.class);
+    private static final int MIN_HEARTBEAT_MS = 100;
+    private static final int SILENT_HEARTBEATS = 3;
+
+    private static final Set<ErrorCode> LOGIN_REFUSALS =
+            Set.of(ErrorCode.AUTHENTICATION_FAILED, ErrorCode.AUTHENTICATION_REQUIRED);
+
+    private enum State {
+        HALF_OPEN,
+        REJECTED,
+        OPEN,
+        CLOSED;
+
+        boolean permits(State next) {
+            return switch (this) {
+                case HALF_OPEN -> next == OPEN || next == REJECTED || next == CLOSED;
+                case REJECTED, OPEN -> next == CLOSED;
+                case CLOSED -> false;
+            };
+        }
+    }
+
+    private final ConnectionAcceptor acceptor;
+    private final BrokerCoreSettings settings;
+    private final AccessControl access;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final BrokerFrameEncoder frames;
+    private final JournalEffectWriter effects;
+    private final SendDestinationRegistry targets;
+    private final DeliveryStatistics statistics;
+    private final ClientSocket peer;
+    private final HandshakeDecoder decoder = new HandshakeDecoder();
+
+    private final HandshakeAuthenticator authenticator;
+
+    private State state = State.HALF_OPEN;
+    private BrokerConnection connection;
+    private BrokerEventLoop.Timer timer;
+    private int heartbeatMs;
+    private int silentHeartbeats;
+    private long lastReadNs;
+    private boolean hasSent;
+
+    ClientSocketHandler(
+            ConnectionAcceptor acceptor,
+            ClientSocket peer,
+            BrokerCoreSettings settings,
+            AccessControl access,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            BrokerFrameEncoder frames,
+            JournalEffectWriter effects,
+            SendDestinationRegistry targets,
+            DeliveryStatistics statistics) {
+        this.acceptor = acceptor;
+        this.peer = peer;
+        this.settings = settings;
+        this.access = access;
+        this.loop = loop;
+        this.clock = clock;
+        this.frames = frames;
+        this.effects = effects;
+        this.targets = targets;
+        this.statistics = statistics;
+        this.authenticator = new HandshakeAuthenticator(access, frames, peer);
+        this.timer = loop.schedule(
+                Protocol.HANDSHAKE_TIMEOUT_MS,
+                () -> fail(
+                        ErrorCode.HANDSHAKE_TIMEOUT, "no complete Hello: waitedMs=" + Protocol.HANDSHAKE_TIMEOUT_MS));
+    }
+
+    private void transitionTo(State next) {
+        if (!state.permits(next)) {
+            throw new IllegalStateException("peer state: from=" + state + " to=" + next);
+        }
+        state = next;
+    }
+
+    /** Returns the CPU cache prefetcher for upcoming frames; null for none. */
+    public FrameCpuPrefetcher outlook() {
+        return state == State.OPEN ? acceptor.prefetcher() : null;
+    }
+
+    /**
+     * Processes a frame. An invalid frame closes only this client's socket. Any exception that escapes must stop the
+     * broker; see {@link RequestFailureGuard}.
+     */
+    public void onFrame(DirectBuffer buffer, int offset, int length) {
+        if (state == State.CLOSED || state == State.REJECTED || isSuperseded()) {
+            return;
+        }
+        try {
+            decoder.wrap(buffer, offset, state == State.HALF_OPEN);
+            handle(buffer, offset, length);
+        } catch (ProtocolViolationException e) {
+            checkGroups(e);
+            fail(e.code(), e.getMessage());
+        } catch (BufferBoundsException e) {
+            if (!e.isOf(buffer)) {
+                // A bug and not a truncated frame: the request may be half applied.
+                throw e;
+            }
+            checkGroups(e);
+            fail(ErrorCode.MALFORMED_FRAME, "body ends early: template=" + decoder.templateId() + " length=" + length);
+        }
+    }
+
+    /** Whether the connection has been closed or has moved to another socket, so that frames from this one are stale. */
+    private boolean isSuperseded() {
+        return state == State.OPEN && connection.peer() != peer;
+    }
+
+    /** Stops the broker if a group of records is half written, because the next record would appear to complete it. */
+    private void checkGroups(RuntimeException cause) {
+        if (effects.isGroupOpen()) {
+            throw new IllegalStateException("group of effects is incomplete", cause);
+        }
+    }
+
+    private void handle(DirectBuffer buffer, int offset, int length) {
+        if (state == State.HALF_OPEN) {
+            handleHalfOpen(decoder.decode(buffer, offset));
+        } else if (decoder.isDisconnect()) {
+            disconnect(decoder.disconnectCode(buffer, offset));
+        } else {
+            acceptor.requests().handle(connection, buffer, offset, length);
+        }
+    }
+
+    private void disconnect(int code) {
+        if (code == ErrorCode.DAMAGED_IN_TRANSIT.number()) {
+            statistics.onDamagedInTransit();
+            fail(ErrorCode.DAMAGED_IN_TRANSIT, "client received a damaged message");
+            return;
+        }
+        ConnectionEnding ending = ConnectionEnding.ofNumber(code);
+        if (ending == ConnectionEnding.CLOSED) {
+            frames.disconnect(peer, null, "");
+        }
+        end(ending);
+        peer.close();
+    }
+
+    private void handleHalfOpen(HandshakeDecoder.HandshakeFrame frame) {
+        if (frame instanceof HandshakeDecoder.Hello hello) {
+            onHello(hello);
+        } else if (frame instanceof HandshakeDecoder.Authenticate authenticate) {
+            authenticator.onAuthenticate(authenticate.clientFirst());
+        } else if (frame instanceof HandshakeDecoder.Proof proof) {
+            authenticator.onProof(proof.clientFinal()).ifPresent(this::onRejected);
+        }
+    }
+
+    private void onRejected(HandshakeAuthenticator.Rejection rejection) {
+        // Audit now: the client may disconnect before the delayed rejection.
+        auditRejectedLogin(rejection.reason());
+        transitionTo(State.REJECTED);
+        timer.cancel();
+        timer = loop.schedule(rejection.delayMs(), () -> fail(ErrorCode.AUTHENTICATION_FAILED, rejection.reason()));
+    }
+
+    private void onHello(HandshakeDecoder.Hello hello) {
+        User user = authenticator.user();
+
+        int version = Math.min(Protocol.VERSION, hello.protocolVersion());
+        int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
+
+        try {
+            ConnectionRegistry.AdmittedConnection admission = acceptor.connections()
+                    .admit(peer, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming());
+            transitionTo(State.OPEN);
+            acceptor.onHandshakeEnded(this);
+            if (access.users().isConfigured()) {
+                admission
+                        .connection()
+                        .permissions()
+                        .audit("logged in", "client", admission.connection().name(), "resumed", admission.isResumed());
+            }
+            timer.cancel();
+            connection = admission.connection();
+            connection.setProtocolVersion(version);
+            heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
+            timer = loop.schedule(heartbeatMs, this::heartbeat);
+            peer.onHandshakeComplete();
+            if (version >= Protocol.FRAGMENT_VERSION) {
+                peer.enableFragments(connection.consumers()::sessionOf);
+            }
+            frames.welcome(
+                    peer,
+                    new BrokerFrameEncoder.WelcomeFields(
+                            version,
+                            admission.isResumed(),
+                            acceptor.runId(),
+                            heartbeatMs,
+                            settings.resumeGraceMs(),
+                            access.hasPermissionRules() || targets.mayReject(),
+                            effects.format().allows(EffectsSchemaVersions.COMPRESSION)));
+        } catch (RequestRejectedException e) {
+            throw new ProtocolViolationException(e.code(), e.getMessage());
+        }
+    }
+
+    private void heartbeat() {
+        if (state != State.OPEN) {
+            return;
+        }
+        if (peer.lastReadNs() != lastReadNs) {
+            lastReadNs = peer.lastReadNs();
+            silentHeartbeats = 0;
+        }
+        if (++silentHeartbeats > SILENT_HEARTBEATS) {
+            fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
+        } else {
+            if (!hasSent) {
+                frames.heartbeat(peer);
+            }
+            hasSent = false;
+            timer = loop.schedule(heartbeatMs, this::heartbeat);
+            if (FlightRecorderDetector.isOn()) {
+                SlowConsumerEvent.emitFor(connection, clock.time());
+            }
+        }
+    }
+
+    /** Notes that a frame was sent, which makes the next heartbeat unnecessary. */
+    public void onSent() {
+        hasSent = true;
+    }
+
+    private void auditRejectedLogin(String reason) {
+        SecurityAuditLog.log("login refused", authenticator.claimedUser(), peer.remoteAddress(), "reason", reason);
+    }
+
+    /** Sends the error to the client and closes its socket. */
+    public void fail(ErrorCode code, String reason) {
+        if (state != State.CLOSED) {
+            if (state == State.HALF_OPEN && LOGIN_REFUSALS.contains(code)) {
+                auditRejectedLogin(reason);
+            }
+            LOGGER.warn(
+                    "connection rejected or closed: peer={} code={} reason={}",
+                    peer.remoteAddress(),
+                    code.label(),
+                    reason);
+            frames.disconnect(peer, code, reason);
+            peer.close();
+            onClosed();
+        }
+    }
+
+    /** Resumes deliveries when the socket is writable again. */
+    public void onWritable() {
+        if (state == State.OPEN && connection.peer() == peer) {
+            connection.consumers().onWritable();
+        }
+    }
+
+    /** Detaches the connection when the socket has closed. */
+    public void onClosed() {
+        if (state != State.CLOSED) {
+            end(ConnectionEnding.RESUMABLE);
+        }
+    }
+
+    private void end(ConnectionEnding ending) {
+        boolean wasOpen = state == State.OPEN;
+        transitionTo(State.CLOSED);
+        timer.cancel();
+        acceptor.onHandshakeEnded(this);
+        if (wasOpen) {
+            acceptor.connections().onSocketEnded(connection, peer, ending);
+        }
+    }
+}

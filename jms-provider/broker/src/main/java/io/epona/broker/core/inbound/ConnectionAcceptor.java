@@ -1,0 +1,121 @@
+package io.epona.broker.core.inbound;
+
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.SendDestinationRegistry;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.FrameCpuPrefetcher;
+import java.security.SecureRandom;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Accepts client sockets, limits those still in the handshake, and gives each handler the shared collaborators. Event
+ * loop only.
+ */
+public final class ConnectionAcceptor {
+    /** How many handshakes may be pending even if the heap budget is exhausted. */
+    private static final int GUARANTEED_HANDSHAKES = 1024;
+
+    private final BrokerCoreSettings settings;
+    private final AccessControl access;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final BrokerFrameEncoder frames;
+    private final JournalEffectWriter effects;
+    private final SendDestinationRegistry targets;
+    private final DeliveryStatistics statistics;
+    private final HeapBudget heap;
+    private final ConnectionRegistry connections;
+    private final ClientRequestDecoder requests;
+    private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
+    private final DestinationCpuPrefetcher nextSends;
+    private final long runId = new SecureRandom().nextLong();
+
+    public ConnectionAcceptor(
+            BrokerCoreSettings settings,
+            AccessControl access,
+            BrokerEventLoop loop,
+            EpochClock clock,
+            BrokerFrameEncoder frames,
+            JournalEffectWriter effects,
+            SendDestinationRegistry targets,
+            DeliveryStatistics statistics,
+            HeapBudget heap,
+            ConnectionRegistry connections,
+            ClientRequestDecoder requests) {
+        this.settings = settings;
+        this.access = access;
+        this.loop = loop;
+        this.clock = clock;
+        this.frames = frames;
+        this.effects = effects;
+        this.targets = targets;
+        this.statistics = statistics;
+        this.heap = heap;
+        this.connections = connections;
+        this.requests = requests;
+        this.nextSends = new DestinationCpuPrefetcher(targets);
+    }
+
+    ConnectionRegistry connections() {
+        return connections;
+    }
+
+    ClientRequestDecoder requests() {
+        return requests;
+    }
+
+    /**
+     * Returns the CPU cache prefetcher for incoming frames; null while there are too few destinations for it to help.
+     */
+    FrameCpuPrefetcher prefetcher() {
+        return nextSends.isUseful() ? nextSends : null;
+    }
+
+    /** Returns a random id that distinguishes this run of the broker from others. */
+    long runId() {
+        return runId;
+    }
+
+    /**
+     * Accepts a socket and returns the handler for its frames. If there is no room, the oldest handshake is closed, so
+     * that idle sockets cannot lock clients out.
+     */
+    public ClientSocketHandler accept(ClientSocket peer) {
+        if (!hasRoom()) {
+            halfOpen.iterator()
+                    .next()
+                    .fail(
+                            ErrorCode.TOO_MANY_CONNECTIONS,
+                            "too many connections without a Hello: limit=" + halfOpen.size());
+        }
+        ClientSocketHandler handler = new ClientSocketHandler(
+                this, peer, settings, access, loop, clock, frames, effects, targets, statistics);
+        halfOpen.add(handler);
+        return handler;
+    }
+
+    /**
+     * After a restart all clients return at once, and closing handshakes for newer ones would let none complete. So they
+     * may use the free part of the heap budget, as their connections will.
+     */
+    private boolean hasRoom() {
+        return halfOpen.size() < GUARANTEED_HANDSHAKES
+                || (halfOpen.size() + 1L) * ObjectSizeEstimates.CONNECTION <= heap.limit() - heap.used();
+    }
+
+    /** Stops counting a socket as half-open, because its handshake completed or it closed. */
+    void onHandshakeEnded(ClientSocketHandler handler) {
+        halfOpen.remove(handler);
+    }
+}

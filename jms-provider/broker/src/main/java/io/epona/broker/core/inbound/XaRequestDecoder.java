@@ -1,0 +1,123 @@
+package io.epona.broker.core.inbound;
+
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.BrokerSession;
+import io.epona.broker.session.XaRequestExecutor;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.EndBranchDecoder;
+import io.epona.protocol.wire.ListBranchesDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.StartBranchDecoder;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/** Decodes the XA requests of clients and passes them to {@link XaRequestExecutor}. */
+public final class XaRequestDecoder {
+    private final XaRequestExecutor requests;
+    private final StartBranchDecoder start = new StartBranchDecoder();
+    private final EndBranchDecoder end = new EndBranchDecoder();
+    private final CompleteBranchDecoder complete = new CompleteBranchDecoder();
+    private final ListBranchesDecoder list = new ListBranchesDecoder();
+
+    public XaRequestDecoder(XaRequestExecutor requests) {
+        this.requests = requests;
+    }
+
+    /** @return false if the frame is not an XA request */
+    boolean handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        int body = offset + Protocol.HEADER_LENGTH;
+        int length = header.blockLength();
+        int version = header.version();
+        switch (header.templateId()) {
+            case StartBranchDecoder.TEMPLATE_ID -> start(connection, start.wrap(buffer, body, length, version));
+            case EndBranchDecoder.TEMPLATE_ID -> end(connection, end.wrap(buffer, body, length, version));
+            case CompleteBranchDecoder.TEMPLATE_ID ->
+                complete(connection, complete.wrap(buffer, body, length, version));
+            case ListBranchesDecoder.TEMPLATE_ID -> list(connection, list.wrap(buffer, body, length, version));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void start(BrokerConnection connection, StartBranchDecoder frame) {
+        long request = frame.request();
+        BrokerSession session = connection.session((int) frame.session());
+        int part = (int) frame.part();
+        BranchStart kind = EnumFieldDecoder.of(frame::start, BranchStart.NULL_VAL);
+        long timeoutMs = frame.timeoutMs();
+        int formatId = frame.formatId();
+        byte[] globalId = new byte[frame.globalIdLength()];
+        frame.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[frame.qualifierLength()];
+        frame.getQualifier(qualifier, 0, qualifier.length);
+        if (timeoutMs < 0) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
+        }
+        XaBranchAssociations.XaStartRequest requested =
+                new XaBranchAssociations.XaStartRequest(xid(formatId, globalId, qualifier), part, kind, timeoutMs);
+        requests.start(connection, session, request, requested);
+    }
+
+    private static BranchXid xid(int formatId, byte[] globalId, byte[] qualifier) {
+        try {
+            return BranchXid.of(formatId, globalId, qualifier);
+        } catch (IllegalArgumentException e) {
+            throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, e.getMessage());
+        }
+    }
+
+    private void end(BrokerConnection connection, EndBranchDecoder frame) {
+        long request = frame.request();
+        BrokerSession session = connection.session((int) frame.session());
+        int part = (int) frame.part();
+        BranchEnd kind = EnumFieldDecoder.of(frame::end, BranchEnd.NULL_VAL);
+        boolean isRollbackOnly = frame.doomed() != 0;
+        long sendCount = frame.sendCount();
+        int formatId = frame.formatId();
+        List<DeliveryIdRange> ranges = new ArrayList<>();
+        for (EndBranchDecoder.RangesDecoder range : frame.ranges()) {
+            ranges.add(new DeliveryIdRange((int) range.consumer(), range.from(), range.to()));
+        }
+        byte[] globalId = new byte[frame.globalIdLength()];
+        frame.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[frame.qualifierLength()];
+        frame.getQualifier(qualifier, 0, qualifier.length);
+        XaBranchAssociations.XaEndRequest requested = new XaBranchAssociations.XaEndRequest(
+                xid(formatId, globalId, qualifier), part, kind, isRollbackOnly, sendCount, ranges);
+        requests.end(connection, session, request, requested);
+    }
+
+    private void complete(BrokerConnection connection, CompleteBranchDecoder frame) {
+        long request = frame.request();
+        BrokerSession session = connection.session((int) frame.session());
+        BranchVerb verb = EnumFieldDecoder.of(frame::verb, BranchVerb.NULL_VAL);
+        long parts = frame.parts();
+        int formatId = frame.formatId();
+        byte[] globalId = new byte[frame.globalIdLength()];
+        frame.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[frame.qualifierLength()];
+        frame.getQualifier(qualifier, 0, qualifier.length);
+        BranchXid xid = xid(formatId, globalId, qualifier);
+        requests.complete(connection, session, request, verb, xid, parts);
+    }
+
+    private void list(BrokerConnection connection, ListBranchesDecoder frame) {
+        long request = frame.request();
+        BrokerSession session = connection.session((int) frame.session());
+        boolean isAll = frame.all() != 0;
+        requests.list(connection, session, request, isAll);
+    }
+}

@@ -1,0 +1,228 @@
+package io.epona.broker.core.transport;
+
+import io.epona.broker.core.inbound.ClientSocketHandler;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.FrameCpuPrefetcher;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.FrameSessions;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
+import io.epona.protocol.wire.DeliveryBatchEncoder;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Adapts one client's frame link to the core's {@link ClientSocket}, and buffers its outgoing frames. */
+final class BufferedClientSocket implements ClientSocket, FrameListener {
+    private static final long MAX_BUFFERED = 1024 * 1024;
+
+    private final BrokerTransport transport;
+    private final FrameLink link;
+    private final DeliveryBackpressure backpressure;
+    private final OutgoingFrameBuffer frames;
+    private final boolean isBuiltInMonitor;
+
+    private ClientSocketHandler handler;
+    private boolean isDirty;
+    private boolean isHeldUp;
+    private boolean isClosed;
+
+    BufferedClientSocket(
+            BrokerTransport transport, FrameLink link, DeliveryBackpressure backpressure, boolean isBuiltInMonitor) {
+        this.isBuiltInMonitor = isBuiltInMonitor;
+        this.transport = transport;
+        this.link = link;
+        this.backpressure = backpressure;
+        this.frames = backpressure.newBuffer();
+    }
+
+    void bind(ClientSocketHandler peerHandler) {
+        handler = peerHandler;
+    }
+
+    @Override
+    public MutableDirectBuffer begin(int maxLength) {
+        return frames.begin(maxLength);
+    }
+
+    @Override
+    public int offset() {
+        return frames.offset();
+    }
+
+    @Override
+    public void end(int length) {
+        frames.end(length);
+        markDirty();
+    }
+
+    @Override
+    public void writeLarge(
+            DirectBuffer head, long messageNumber, int checksum, DirectBuffer message, int offset, int length) {
+        frames.addShared(head, messageNumber, checksum, message, offset, length);
+        markDirty();
+    }
+
+    private void markDirty() {
+        if (!isDirty) {
+            isDirty = true;
+            transport.markDirty(this);
+        }
+    }
+
+    @Override
+    public long lastFrame() {
+        return frames.lastFrame();
+    }
+
+    @Override
+    public boolean appendDelivery(long frame, int checksum, DirectBuffer message, int offset, int length) {
+        return frames.appendToBatch(frame, DeliveryBatchEncoder.TEMPLATE_ID, checksum, message, offset, length);
+    }
+
+    /** Sends the buffered frames. */
+    void flush() {
+        isDirty = false;
+        if (isClosed) {
+            frames.clear();
+            return;
+        }
+        handler.onSent();
+        frames.writeTo(link);
+        resume();
+    }
+
+    /** Resumes deliveries if they were paused and the socket is writable again. */
+    void resume() {
+        if (isHeldUp && isWritable()) {
+            isHeldUp = false;
+            handler.onWritable();
+        }
+    }
+
+    @Override
+    public boolean isWritable() {
+        boolean isWritable = !isClosed
+                && frames.length() < MAX_BUFFERED
+                && link.isWritable()
+                && backpressure.admits(this, link, frames.length());
+        isHeldUp |= !isWritable;
+        return isWritable;
+    }
+
+    @Override
+    public boolean isWritable(int session) {
+        return !link.isSessionBusy(session) && isWritable();
+    }
+
+    @Override
+    public boolean admitsLarge(long messageNumber, int length) {
+        boolean isAdmitted = backpressure.admitsLarge(this, messageNumber, length);
+        isHeldUp |= !isAdmitted;
+        return isAdmitted;
+    }
+
+    @Override
+    public void enableFragments(IntUnaryOperator sessionOfConsumer) {
+        link.enableFragments(new FrameSessions(sessionOfConsumer));
+    }
+
+    @Override
+    public boolean isWithinSocketBudget(boolean isAdministrator) {
+        return link.isWithinSocketBudget(isAdministrator);
+    }
+
+    @Override
+    public void onHandshakeComplete() {
+        link.setMaxFrameLength(Protocol.MAX_FRAME_LENGTH);
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            frames.writeTo(link);
+            isClosed = true;
+            link.close();
+        }
+    }
+
+    /** Closes the underlying socket, so that the client cannot open further connections on it. */
+    void closeSocket() {
+        link.closeSocket();
+    }
+
+    @Override
+    public long lastReadNs() {
+        return transport.isLongSaturated() ? transport.nanoTime() : link.lastReadNs();
+    }
+
+    @Override
+    public List<String> certificateNames() {
+        return link.peerNames();
+    }
+
+    @Override
+    public boolean isBuiltInMonitor() {
+        return isBuiltInMonitor;
+    }
+
+    @Override
+    public String remoteAddress() {
+        return link.remoteAddress();
+    }
+
+    @Override
+    public void onFrame(DirectBuffer buffer, int offset, int length) {
+        try {
+            if (transport.isRunning()) {
+                handler.onFrame(buffer, offset, length);
+            }
+        } catch (Throwable e) {
+            transport.fail(e);
+        }
+    }
+
+    @Override
+    public FrameCpuPrefetcher cachePrefetcher() {
+        return transport.isRunning() ? handler.outlook() : null;
+    }
+
+    @Override
+    public void onFramesEnd() {
+        transport.requestCycle();
+    }
+
+    @Override
+    public void onMalformed(ErrorCode code, String reason) {
+        transport.guard(() -> handler.fail(code, reason));
+    }
+
+    @Override
+    public void onWritabilityChanged() {
+        if (link.isWritable()) {
+            isHeldUp = false;
+            transport.guard(handler::onWritable);
+        }
+    }
+
+    /** Stops reading from all clients while the journal is saturated. */
+    void updateReading() {
+        if (!isClosed) {
+            link.setReading(!transport.isSaturated());
+        }
+    }
+
+    @Override
+    public void onClosed() {
+        isClosed = true;
+        transport.remove(this);
+        frames.clear();
+        transport.guard(() -> {
+            handler.onClosed();
+            transport.requestCycle();
+        });
+    }
+}

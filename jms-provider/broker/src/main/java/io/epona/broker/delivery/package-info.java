@@ -1,2 +1,0 @@
-/** The message lifecycle: publishing, dispatch, redelivery, expiry, dead-lettering and removal. */
-package io.epona.broker.delivery;

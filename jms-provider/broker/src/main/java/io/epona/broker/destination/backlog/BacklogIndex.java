@@ -1,0 +1,388 @@
+package io.epona.broker.destination.backlog;
+
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryObserver;
+import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongArrayQueue;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sorts the messages of one queue into {@link DestinationBacklog}s, and finds those that newer last values replace. The index
+ * observes the queue itself, so it does not matter how a message was added or removed. It is not persisted, but rebuilt
+ * from the queue after a restart or a change of settings.
+ *
+ * <p>Queue callbacks only update counters and record pending work. Messages are read in {@link #catchUp}, which runs at
+ * the end of the duty cycle, when nothing else uses the journal. Event loop only.
+ */
+public final class BacklogIndex implements QueueEntryObserver {
+    /** This many empty backlogs of a wildcard subscription are always tolerated. */
+    private static final int SPARE_BACKLOGS = 64;
+
+    /** Estimated size of one message's entry in a heap or table. */
+    private static final int ROW_BYTES = 32;
+
+    private static final long NONE = 0;
+
+    private final BacklogIndexRegistry registry;
+    private final MessageQueue queue;
+    private final QueueObserverView entries;
+    private final boolean isKeyed;
+    /** The only backlog; null in a wildcard subscription. */
+    private final DestinationBacklog whole;
+    /** A wildcard subscription's backlogs by topic. Those of topics without rules stay empty. */
+    private final Map<String, DestinationBacklog> byTopic = new HashMap<>();
+    /** A wildcard subscription's backlogs by message number, for topics with rules. */
+    private final Long2ObjectHashMap<DestinationBacklog> byNumber = new Long2ObjectHashMap<>();
+    /**
+     * Arrival times of delayed messages. Any other message arrived at its number, which tracks the clock in
+     * microseconds.
+     */
+    private final Long2LongHashMap arrivalsUs;
+    /** Messages that were replaced while in flight. */
+    private final LongHashSet superseded;
+    /** Messages that were replaced, and have yet to be removed. */
+    private final LongArrayQueue replaced;
+    /** Delayed messages that have become ready: pairs of number and due time. */
+    private final LongArrayQueue due;
+
+    private final QueueEntryVisitor scanner = this::scan;
+    /** Upper bounds of what has not been scanned. */
+    private long unscannedCount;
+
+    private long unscannedBytes;
+    private long addedCount;
+    private boolean isPending;
+    private boolean isRebuilding;
+    /** Whether entries may have been in the queue for longer than a duty cycle without being scanned. */
+    private boolean isBehind;
+    /** Messages up to this number were not read, and may have become due unobserved. */
+    private long lastUnreadNumber;
+
+    private boolean wasCandidate;
+    private long formerDueMs;
+
+    /** What the index needs from the rest of the broker. */
+    public interface BacklogMessageSource {
+        /** Reads a queued message. The result is valid until the journal is used again. */
+        EncodedMessage read(QueueEntryChunk chunk, int index);
+
+        /** The arrival time of a message that has just become ready after being delayed until this time. */
+        long arrivalOnRelease(long dueMs);
+
+        /** The arrival time of a due message according to its headers; 0 if it follows from the message number. */
+        long arrivalByHeaders(EncodedMessage message);
+    }
+
+    /**
+     * Creates an index and makes it the queue's observer.
+     *
+     * @param rules null for a wildcard subscription, whose topics have their own
+     * @param isKeyed whether any message may be replaced by a newer last value
+     */
+    BacklogIndex(BacklogIndexRegistry registry, MessageQueue queue, BacklogEvictionRules rules, boolean isKeyed) {
+        // Carry over the state that cannot be rebuilt from the queue.
+        BacklogIndex former = of(queue);
+        this.arrivalsUs = former == null ? new Long2LongHashMap(NONE) : former.arrivalsUs;
+        this.superseded = former == null ? new LongHashSet() : former.superseded;
+        this.replaced = former == null ? new LongArrayQueue() : former.replaced;
+        this.due = former == null ? new LongArrayQueue() : former.due;
+        this.registry = registry;
+        this.queue = queue;
+        this.isKeyed = isKeyed;
+        QueueName name = queue.fullName();
+        this.whole = rules == null
+                ? null
+                : new DestinationBacklog(this, new QueueName(name.destination(), name.isTopic(), "", ""), rules);
+        this.entries = new QueueObserverView(queue, this);
+        unscannedCount = queue.messageCount();
+        unscannedBytes = queue.byteCount();
+        if (unscannedCount > 0) {
+            isRebuilding = true;
+            isBehind = true;
+            markPending();
+        }
+    }
+
+    /** The index of a queue, null if it has none. */
+    public static BacklogIndex of(MessageQueue queue) {
+        return (BacklogIndex) QueueObserverView.observerOf(queue);
+    }
+
+    /** Counts the index against the heap budget, including keys that unscanned messages may add. */
+    public void count(HeapBudget.Tally tally) {
+        long rowCount = queue.messageCount() + byNumber.size() + arrivalsUs.size();
+        tally.add(ObjectSizeEstimates.DESTINATION
+                + ROW_BYTES * rowCount
+                + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount : 0));
+        (whole == null ? byTopic.values() : List.of(whole)).forEach(backlog -> tally.add(backlog.heapBytes()));
+    }
+
+    public MessageQueue queue() {
+        return queue;
+    }
+
+    public QueueObserverView entries() {
+        return entries;
+    }
+
+    /** False once the queue is deleted, or has another index. */
+    public boolean isCurrent() {
+        return of(queue) == this && !queue.isDiscarded();
+    }
+
+    /** Whether there is work for {@link #catchUp}, or a replaced message to remove. */
+    public boolean isPending() {
+        return isPending;
+    }
+
+    /** Whether messages that predate this index have yet to be scanned. */
+    public boolean isRebuilding() {
+        return isRebuilding;
+    }
+
+    /** Whether {@link #messageCount} and {@link #byteCount} are exact, and not just upper bounds. */
+    public boolean isExact() {
+        return !isRebuilding && !(isPending && (isKeyed || whole == null));
+    }
+
+    /** Whether replaced messages are known to be still in the queue. */
+    boolean hasReplaced() {
+        return !superseded.isEmpty() || !replaced.isEmpty();
+    }
+
+    @Override
+    public boolean blocksDispatch() {
+        return isPending && (isKeyed || hasReplaced());
+    }
+
+    /** The backlog of a destination; null if a wildcard subscription has none for it. */
+    public DestinationBacklog backlog(String destination) {
+        return whole == null ? byTopic.get(destination) : whole;
+    }
+
+    /** An upper bound of the number of a destination's messages in the queue. */
+    public long messageCount(String destination) {
+        DestinationBacklog backlog = backlog(destination);
+        return whole != null ? queue.messageCount() : unscannedCount + (backlog == null ? 0 : backlog.messageCount());
+    }
+
+    /** An upper bound of their total size. */
+    public long byteCount(String destination) {
+        DestinationBacklog backlog = backlog(destination);
+        return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
+    }
+
+    long arrivalUs(long number) {
+        return Math.max(number, arrivalsUs.get(number));
+    }
+
+    MessageAges ages() {
+        return registry.ages();
+    }
+
+    private DestinationBacklog backlogOf(long number) {
+        return whole == null ? byNumber.get(number) : whole;
+    }
+
+    private void markPending() {
+        if (!isPending) {
+            isPending = true;
+            registry.awaitCatchUp(this);
+        }
+    }
+
+    @Override
+    public void onAdded(int length) {
+        unscannedCount++;
+        unscannedBytes += length;
+        addedCount++;
+        markPending();
+    }
+
+    @Override
+    public void beforeChange(QueueEntryChunk chunk, int index) {
+        formerDueMs = isNotYetDue(chunk, index) ? chunk.dueMs(index) : 0;
+        DestinationBacklog backlog = backlogOf(chunk.number(index));
+        if (backlog != null) {
+            wasCandidate = backlog.isCandidate(chunk, index);
+            backlog.count(chunk, index, -1);
+        }
+    }
+
+    @Override
+    public void afterChange(QueueEntryChunk chunk, int index) {
+        long number = chunk.number(index);
+        DestinationBacklog backlog = backlogOf(number);
+        if (chunk.isGone(index)) {
+            byNumber.remove(number);
+            arrivalsUs.remove(number);
+            superseded.remove(number);
+        } else {
+            noteIfReturned(chunk, index);
+        }
+        if (backlog == null) {
+            return;
+        }
+        registry.awaitTrim(backlog);
+        if (chunk.isGone(index)) {
+            return;
+        }
+        backlog.count(chunk, index, 1);
+        if (formerDueMs != 0) {
+            due.addLong(number);
+            due.addLong(formerDueMs);
+            markPending();
+        } else if (!wasCandidate) {
+            backlog.offer(chunk, index);
+        }
+    }
+
+    /** Whether a message waits for its first delivery, as opposed to a redelivery. */
+    private static boolean isNotYetDue(QueueEntryChunk chunk, int index) {
+        return chunk.dueMs(index) != 0 && chunk.deliveryCount(index) == 0;
+    }
+
+    private void noteIfReturned(QueueEntryChunk chunk, int index) {
+        if (!chunk.isInFlight(index) && superseded.contains(chunk.number(index))) {
+            replaced.addLong(chunk.number(index));
+            markPending();
+        }
+    }
+
+    /** How many messages were added since the last call. */
+    public long takeAddedCount() {
+        long count = addedCount;
+        addedCount = 0;
+        return count;
+    }
+
+    /**
+     * Indexes new and newly due messages, and has the replaced ones removed.
+     *
+     * @param limit how many entries to scan
+     * @param onReplaced must remove the message unless it is in flight; it is then called again if the message is
+     *     requeued
+     * @return how many entries were scanned
+     */
+    public int catchUp(int limit, QueueEntryVisitor onReplaced) {
+        while (!due.isEmpty()) {
+            release(due.removeLong(), due.removeLong());
+        }
+        int count = entries.scan(limit, scanner);
+        while (!replaced.isEmpty()) {
+            long number = replaced.removeLong();
+            if (entries.find(number)) {
+                if (entries.chunk().isInFlight(entries.index())) {
+                    superseded.add(number);
+                }
+                onReplaced.onEntry(entries.chunk(), entries.index());
+            }
+        }
+        isBehind = count == limit;
+        if (isBehind) {
+            registry.awaitCatchUp(this);
+        } else {
+            unscannedCount = 0;
+            unscannedBytes = 0;
+            isPending = false;
+            isRebuilding = false;
+        }
+        return count;
+    }
+
+    private void release(long number, long dueMs) {
+        if (!entries.find(number)) {
+            return;
+        }
+        QueueEntryChunk chunk = entries.chunk();
+        int index = entries.index();
+        // A rescheduled message is released and delayed again, so it cannot have arrived before that.
+        arrivalsUs.put(number, Math.max(arrivalUs(number), registry.source().arrivalOnRelease(dueMs)));
+        DestinationBacklog backlog = backlogOf(number);
+        if (backlog != null && !isNotYetDue(chunk, index)) {
+            admit(backlog, chunk, index, isKeyed ? registry.source().read(chunk, index) : null);
+        }
+    }
+
+    private void scan(QueueEntryChunk chunk, int index) {
+        noteIfReturned(chunk, index);
+        EncodedMessage message = isKeyed || whole == null ? registry.source().read(chunk, index) : null;
+        DestinationBacklog backlog = whole == null ? backlogOfTopic(message.text(MessagePart.DESTINATION)) : whole;
+        if (whole == null && !backlog.rules().isAny()) {
+            return;
+        } else if (whole == null) {
+            byNumber.put(chunk.number(index), backlog);
+        }
+        backlog.count(chunk, index, 1);
+        if (!isNotYetDue(chunk, index)) {
+            if (message != null) {
+                learnArrival(chunk.number(index), message);
+            } else if (isBehind) {
+                lastUnreadNumber = Math.max(lastUnreadNumber, chunk.number(index));
+            }
+            admit(backlog, chunk, index, message);
+        }
+    }
+
+    private DestinationBacklog backlogOfTopic(String topic) {
+        DestinationBacklog backlog = byTopic.get(topic);
+        if (backlog == null) {
+            if (byTopic.size() > 2 * byNumber.size() + SPARE_BACKLOGS) {
+                byTopic.values().removeIf(each -> each.messageCount() == 0);
+            }
+            backlog = new DestinationBacklog(this, QueueName.ofTopic(topic), registry.rules(topic, true));
+            byTopic.put(topic, backlog);
+        }
+        return backlog;
+    }
+
+    /** Adds a due message to its backlog's arrival order and last-value table. */
+    private void admit(DestinationBacklog backlog, QueueEntryChunk chunk, int index, EncodedMessage message) {
+        long number = chunk.number(index);
+        backlog.offer(chunk, index);
+        registry.awaitTrim(backlog);
+        if (backlog.lastValues() != null) {
+            long loser = backlog.lastValues().offer(message, arrivalUs(number), number);
+            if (loser != LastValueTable.NONE) {
+                replaced.addLong(loser);
+            }
+            backlog.lastValues().shrink(entries, backlog.messageCount());
+        }
+    }
+
+    /**
+     * Corrects the arrival time of a message that became due before the index was created, and returns whether it
+     * changed. A scan that needs no keys or topics defers this until the message is the oldest, so that a restart does
+     * not read all of a deep queue.
+     */
+    public boolean correctArrival(QueueEntryChunk chunk, int index) {
+        long number = chunk.number(index);
+        boolean isCorrected = number <= lastUnreadNumber
+                && learnArrival(number, registry.source().read(chunk, index));
+        if (isCorrected) {
+            backlogOf(number).offer(chunk, index);
+        }
+        return isCorrected;
+    }
+
+    private boolean learnArrival(long number, EncodedMessage message) {
+        long arrivalUs = arrivalsUs.containsKey(number) ? 0 : registry.source().arrivalByHeaders(message);
+        if (arrivalUs > number) {
+            arrivalsUs.put(number, arrivalUs);
+        }
+        return arrivalUs > number;
+    }
+}

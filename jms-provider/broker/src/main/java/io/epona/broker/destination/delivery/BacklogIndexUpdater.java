@@ -1,0 +1,124 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.destination.backlog.BacklogIndex;
+import io.epona.broker.destination.backlog.BacklogIndexRegistry;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.protocol.Durability;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+
+/** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
+public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSource {
+    /** How many older entries one run scans, over all queues. */
+    private static final int SCAN_LIMIT = 1_000;
+
+    /**
+     * A run also scans up to this many new entries per queue, so that producers cannot outrun it and starve consumers.
+     */
+    private static final int NEW_ENTRY_LIMIT = 50_000;
+
+    private final Queue<BacklogIndex> pending;
+    private final DeliveryScheduler deliveries;
+    private final SentMessageRouter publisher;
+    private final JournalEffectWriter effects;
+    private final EpochClock clock;
+    private final EncodedMessage encoded = new EncodedMessage();
+    private final LongArrayList removed = new LongArrayList();
+    private final QueueEntryVisitor onReplaced = this::replace;
+    private boolean isInFlightRemoved;
+
+    public BacklogIndexUpdater(
+            BacklogIndexRegistry backlogs,
+            DeliveryScheduler deliveries,
+            SentMessageRouter publisher,
+            JournalEffectWriter effects,
+            EpochClock clock) {
+        this.pending = backlogs.toCatchUp();
+        this.deliveries = deliveries;
+        this.publisher = publisher;
+        this.effects = effects;
+        this.clock = clock;
+    }
+
+    /** Does a bounded amount of work, and returns whether there was any. No record group may be open. */
+    public boolean run() {
+        int count = pending.size();
+        int left = SCAN_LIMIT;
+        for (int i = 0; i < count; i++) {
+            BacklogIndex index = pending.remove();
+            if (index.isCurrent()) {
+                int added = (int) Math.min(NEW_ENTRY_LIMIT, index.takeAddedCount());
+                // One extra, so that the scan detects its end.
+                int scanned = catchUp(index, added + left + 1);
+                left = Math.max(0, left - Math.max(0, scanned - added));
+            }
+        }
+        return count > 0;
+    }
+
+    private int catchUp(BacklogIndex index, int limit) {
+        removed.clear();
+        isInFlightRemoved = false;
+        int scanned = index.catchUp(limit, onReplaced);
+        if (!removed.isEmpty()) {
+            // If the record is lost, the messages are replaced again after the restart. For an in-flight message,
+            // however, it also stands in for the acknowledgement, which writes no record of its own.
+            effects.require(isInFlightRemoved ? effects.defaultLevel() : Durability.OS)
+                    .run(() -> deliveries.removal().record(index.queue(), removed, true));
+        }
+        return scanned;
+    }
+
+    /**
+     * An in-flight message is also removed from the journal at once. Otherwise: 1. The newer message is consumed. 2.
+     * The broker restarts, and finds only the older one. 3. A consumer receives the stale value last.
+     */
+    private void replace(QueueEntryChunk chunk, int index) {
+        MessageQueue queue = MessageQueue.of(chunk);
+        if (chunk.isInFlight(index)) {
+            isInFlightRemoved |=
+                    deliveries.removal().moveToMemory(queue, chunk, index, deliveries.stored(chunk, index), removed);
+        } else {
+            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "replaced by a newer value");
+            deliveries.remove(queue, chunk, index, removed);
+            deliveries.statistics().onTaken(queue, 1);
+        }
+    }
+
+    @Override
+    public EncodedMessage read(QueueEntryChunk chunk, int index) {
+        StoredMessage message = deliveries.stored(chunk, index);
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        return encoded;
+    }
+
+    @Override
+    public long arrivalOnRelease(long dueMs) {
+        long nowMs = clock.time();
+        // If the clock was set back, message numbers are ahead of it and cannot be compared with due times.
+        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs + MessageAges.BURST_MS;
+        return dueMs > nowMs || isClockBehind ? publisher.takeNumber() : arrivalAt(dueMs);
+    }
+
+    @Override
+    public long arrivalByHeaders(EncodedMessage message) {
+        // A message that is due before its delivery time was rescheduled.
+        long dueMs = message.dueMs();
+        return dueMs <= 0 || dueMs > clock.time() ? 0 : arrivalAt(dueMs);
+    }
+
+    private long arrivalAt(long dueMs) {
+        long arrivalUs = TimeUnit.MILLISECONDS.toMicros(dueMs);
+        // Later messages must count as newer even if the clock is set back.
+        publisher.resumeAfter(arrivalUs);
+        return arrivalUs;
+    }
+}

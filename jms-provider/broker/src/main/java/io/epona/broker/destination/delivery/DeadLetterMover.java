@@ -1,0 +1,215 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.destination.policy.DeadLetterRoutes;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.storage.effect.EncodedMessageCopier;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.journal.Journal;
+import io.epona.logging.AsyncLogger;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Moves messages to the dead-letter or expiry queue that their policy names. The copy and the removal are one record
+ * group, so a crash leaves the message in exactly one of the two queues.
+ */
+public final class DeadLetterMover {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DeadLetterMover.class);
+
+    /** The journal buffers records until they are durable, and one rollback can dead-letter a whole backlog. */
+    private static final int MAX_PENDING_BYTES = 1024 * 1024;
+
+    private final Journal journal;
+    private final DestinationPolicyResolver policies;
+    private final DeadLetterRoutes routes;
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter publisher;
+    private final MessageRemover removal;
+    private final ProducerThrottle throttle;
+    private final DeliveryStatistics traffic;
+    private final QueuedMessageReader reader;
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessage encoded = new EncodedMessage();
+    private final LongArrayList removed = new LongArrayList();
+
+    /** How much was written since the moves were last known to be durable, and where the last of them starts. */
+    private long pendingBytes;
+
+    private long lastMovePosition;
+
+    public DeadLetterMover(
+            Journal journal,
+            DestinationRegistry destinations,
+            SentMessageRouter publisher,
+            MessageRemover removal,
+            ProducerThrottle throttle,
+            DeliveryStatistics traffic,
+            QueuedMessageReader reader) {
+        this.journal = journal;
+        this.policies = destinations.policies();
+        this.routes = new DeadLetterRoutes(policies);
+        this.destinations = destinations;
+        this.publisher = publisher;
+        this.removal = removal;
+        this.throttle = throttle;
+        this.traffic = traffic;
+        this.reader = reader;
+    }
+
+    /** Why a message is dead-lettered. */
+    enum DeadLetterCause {
+        MAX_DELIVERIES("maxDeliveries"),
+        EXPIRED("expired"),
+        /** The destination has reached a limit. */
+        LIMIT("limit");
+
+        private final String label;
+
+        DeadLetterCause(String label) {
+            this.label = label;
+        }
+
+        /** The value of the dead letter's {@code JMS_Epona_DeadLetterCause} property. */
+        String label() {
+            return label;
+        }
+    }
+
+    /** The result of an attempt to dead-letter a message. */
+    enum DeadLetterOutcome {
+        MOVED,
+        /** No queue is configured: the caller must remove the message. */
+        TO_BE_DROPPED,
+        /** The message stays: there is no room for it now, or it is corrupt and will be quarantined. */
+        TO_BE_KEPT,
+        /** The message stays, undeliverable, until the mover is no longer {@linkplain #isSaturated saturated}. */
+        TO_BE_DEFERRED
+    }
+
+    DeliveryPolicy policy(MessageQueue queue) {
+        return policies.policy(queue.fullName());
+    }
+
+    DeadLetterRoutes routes() {
+        return routes;
+    }
+
+    /** Whether further moves must wait for the earlier ones to be durable, which starts a duty cycle. */
+    boolean isSaturated() {
+        if (pendingBytes > 0 && journal.durablePosition() > lastMovePosition) {
+            pendingBytes = 0;
+        }
+        return pendingBytes >= MAX_PENDING_BYTES;
+    }
+
+    /** Dead-letters a message that has expired or reached its delivery limit. No consumer may still hold it. */
+    DeadLetterOutcome deadLetter(
+            MessageQueue queue, QueueEntryChunk chunk, int index, DeadLetterCause cause, long nowMs) {
+        String target = cause == DeadLetterCause.EXPIRED
+                ? routes.expiryQueue(queue.fullName())
+                : routes.deadLetterQueue(queue.fullName());
+        return deadLetter(queue, chunk, index, target, cause, nowMs);
+    }
+
+    /** Moves a message that exceeds a limit to another queue; false if there is no room for it now. */
+    boolean evict(MessageQueue queue, QueueEntryChunk chunk, int index, String target, long nowMs) {
+        assert !target.isEmpty() : "a limit never discards by dead-lettering";
+        return deadLetter(queue, chunk, index, target, DeadLetterCause.LIMIT, nowMs) == DeadLetterOutcome.MOVED;
+    }
+
+    private DeadLetterOutcome deadLetter(
+            MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
+        long number = chunk.number(index);
+        long logEnd = traffic.trace().logEnd();
+        DeadLetterOutcome outcome =
+                target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
+        if (outcome == DeadLetterOutcome.MOVED || outcome == DeadLetterOutcome.TO_BE_DROPPED) {
+            traffic.trace().onLeft(queue, number, cause.label(), logEnd);
+            traffic.onDeadLettered(queue, cause);
+        }
+        return outcome;
+    }
+
+    private DeadLetterOutcome tryMove(
+            MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
+        if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
+            return DeadLetterOutcome.TO_BE_KEPT;
+        }
+        if (isSaturated()) {
+            return DeadLetterOutcome.TO_BE_DEFERRED;
+        }
+        if (destinations.findQueue(target) == null
+                && !throttle.heap().tryCharge(HeapBudget.Use.DRAINING, ObjectSizeEstimates.ofDestination(target))) {
+            return DeadLetterOutcome.TO_BE_KEPT;
+        }
+        try {
+            MessageQueue to = destinations.deadLetterQueue(target);
+            if (!reader.read(chunk, index)) {
+                return DeadLetterOutcome.TO_BE_KEPT;
+            }
+            move(queue, chunk, index, to, properties(cause, nowMs));
+            return DeadLetterOutcome.MOVED;
+        } catch (RequestRejectedException e) {
+            LOGGER.warn(
+                    "message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
+            return DeadLetterOutcome.TO_BE_KEPT;
+        }
+    }
+
+    private static Map<String, Object> properties(DeadLetterCause cause, long nowMs) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put("JMS_Epona_DeadLetterCause", cause.label);
+        properties.put("JMS_Epona_DeadLetterTime", nowMs);
+        return properties;
+    }
+
+    /** Moves the message that the reader points at. */
+    private void move(
+            MessageQueue queue, QueueEntryChunk chunk, int index, MessageQueue target, Map<String, Object> properties) {
+        StoredMessage message = reader.current();
+        describe(queue, chunk, index, message, properties);
+        StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
+        long position = journal.appendPosition();
+        publisher.store(target, copy, !MessageRemover.isRecorded(queue, chunk, index));
+        removed.clear();
+        removal.remove(queue, chunk, index, removed);
+        removal.record(queue, removed, true);
+        if (journal.appendPosition() > position) {
+            pendingBytes += journal.appendPosition() - position;
+            lastMovePosition = position;
+        }
+    }
+
+    private void describe(
+            MessageQueue queue,
+            QueueEntryChunk chunk,
+            int index,
+            StoredMessage message,
+            Map<String, Object> properties) {
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        long expirationMs = encoded.expirationMs();
+        String scheme = encoded.isForQueue() ? "queue://" : "topic://";
+        properties.put("JMS_Epona_OriginalDestination", scheme + encoded.text(MessagePart.DESTINATION));
+        properties.put("JMS_Epona_DeliveryCount", chunk.deliveryCount(index));
+        if (expirationMs != 0) {
+            properties.put("JMS_Epona_OriginalExpiration", expirationMs);
+        }
+        if (!queue.fullName().clientId().isEmpty()) {
+            properties.put("JMS_Epona_OriginalClientId", queue.fullName().clientId());
+        }
+        if (!queue.fullName().subscription().isEmpty()) {
+            properties.put("JMS_Epona_OriginalSubscription", queue.fullName().subscription());
+        }
+    }
+}

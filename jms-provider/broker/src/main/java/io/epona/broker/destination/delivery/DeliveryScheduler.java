@@ -1,0 +1,311 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.message.queue.CpuCachePrefetcher;
+import io.epona.broker.message.queue.DispatchStopReason;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueDispatchTurn;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryFilter;
+import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.settings.Tracking;
+import io.epona.broker.storage.effect.EncodedMessageCopier;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.journal.Journal;
+import io.epona.protocol.transport.ChunkedQueue;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayQueue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Schedules and dispatches the queues that have work, and reads their messages for delivery and browsing. Event loop
+ * only.
+ */
+public final class DeliveryScheduler {
+    /** How many messages a queue delivers before the next queue's turn. */
+    private static final int TURN_LIMIT = 256;
+
+    /** The lower limit for a queue that delivers history, so that it does not delay live traffic. */
+    private static final int HISTORY_TURN_LIMIT = 32;
+
+    /** With this many scheduled queues, a dispatch takes noticeably long. */
+    private static final int MANY_QUEUES = 16;
+
+    private final IndexedJournal log;
+    private final Journal journal;
+    private final EpochClock clock;
+    private final DestinationPolicyResolver policies;
+    private final MessageRemover removal;
+    private final ExpiredMessageHandler expiry;
+    private final RedeliveryHandler redelivery;
+    private final DeliveryStatistics statistics;
+    private final MessageStageLatencies stages;
+    private final ChunkedQueue<MessageQueue> scheduled = new ChunkedQueue<>();
+    private final ArrayDeque<MessageQueue> waitingForDisk = new ArrayDeque<>();
+    /** Queues whose only new work is a message that is not durable yet, and the positions of those messages. */
+    private final ChunkedQueue<MessageQueue> awaitingDurable = new ChunkedQueue<>();
+
+    private final LongArrayQueue awaitedPositions = new LongArrayQueue();
+    private final QueuedMessageReader message;
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final RelocationOrigins origins;
+    private final QueueDispatchTurn turn;
+    private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
+    /** Tasks to run when a queue has delivered all that it currently can. */
+    private final Map<MessageQueue, List<Runnable>> afterTurnTasks = new HashMap<>();
+
+    /** Queues that deliver history. */
+    private final Set<MessageQueue> historyQueues = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private long deliveredCount;
+    /** The time of the current {@link #dispatch}. */
+    private long dispatchMs;
+
+    public DeliveryScheduler(
+            IndexedJournal log,
+            EpochClock clock,
+            DestinationPolicyResolver policies,
+            MessageRemover removal,
+            ExpiredMessageHandler expiry,
+            RedeliveryHandler redelivery,
+            DeliveryStatistics statistics,
+            QueuedMessageReader message,
+            RelocationOrigins origins) {
+        this.policies = policies;
+        this.log = log;
+        this.journal = log.journal();
+        this.clock = clock;
+        this.removal = removal;
+        this.expiry = expiry;
+        this.redelivery = redelivery;
+        this.statistics = statistics;
+        this.message = message;
+        this.origins = origins;
+        this.turn = new QueueDispatchTurn(message::read, origins::originOf);
+        this.stages = new MessageStageLatencies(journal);
+    }
+
+    public MessageRemover removal() {
+        return removal;
+    }
+
+    public DeliveryStatistics statistics() {
+        return statistics;
+    }
+
+    /** The latencies between the stages of a message. */
+    public MessageStageLatencies stages() {
+        return stages;
+    }
+
+    public RedeliveryHandler redelivery() {
+        return redelivery;
+    }
+
+    /** Whether so many queues are scheduled that other work should not wait for all their turns. */
+    public boolean hasManyScheduled() {
+        return scheduled.size() >= MANY_QUEUES;
+    }
+
+    /** Schedules a queue for this duty cycle or, if its only work is a new message, for when that is durable. */
+    public void schedule(MessageQueue queue) {
+        if (!queue.isScheduled()) {
+            queue.setScheduled(true);
+            long news = queue.triggerPosition();
+            if (news < 0 || news < journal.durablePosition()) {
+                scheduled.add(queue);
+            } else {
+                awaitingDurable.add(queue);
+                awaitedPositions.addLong(news);
+            }
+        }
+    }
+
+    /** Marks a queue as delivering history, which gives it shorter turns. */
+    public void setDeliversHistory(MessageQueue queue, boolean deliversHistory) {
+        if (deliversHistory) {
+            historyQueues.add(queue);
+        } else {
+            historyQueues.remove(queue);
+        }
+    }
+
+    /** Runs a task as soon as the queue has delivered all that it currently can. */
+    public void afterTurn(MessageQueue queue, Runnable task) {
+        afterTurnTasks.computeIfAbsent(queue, key -> new ArrayList<>(1)).add(task);
+        schedule(queue);
+    }
+
+    private void endTurn(MessageQueue queue) {
+        if (!afterTurnTasks.isEmpty()) {
+            List<Runnable> tasks = afterTurnTasks.remove(queue);
+            if (tasks != null) {
+                tasks.forEach(Runnable::run);
+            }
+        }
+    }
+
+    /** The number of deliveries so far. */
+    public long deliveredCount() {
+        return deliveredCount;
+    }
+
+    /** Reschedules the queues whose next message was not durable. */
+    public void onDurable() {
+        for (MessageQueue queue = waitingForDisk.poll(); queue != null; queue = waitingForDisk.poll()) {
+            scheduled.add(queue);
+        }
+        long durablePosition = journal.durablePosition();
+        origins.onDurable(durablePosition);
+        while (!awaitedPositions.isEmpty() && awaitedPositions.peekLong() < durablePosition) {
+            awaitedPositions.removeLong();
+            scheduled.add(awaitingDurable.poll());
+        }
+    }
+
+    /** Gives each scheduled queue one turn, and returns whether any needs another. */
+    public boolean dispatch() {
+        if (!journal.mayDeliver()) {
+            return false;
+        }
+        long durablePosition = journal.durablePosition();
+        long nowMs = clock.time();
+        dispatchMs = nowMs;
+        int sharers = scheduled.size();
+        for (int turns = sharers; turns > 0; turns--) {
+            if (turns > 1 && (sharers - turns) % CpuCachePrefetcher.LIMIT == 0) {
+                prefetch.beforeTurns(scheduled, Math.min(turns, CpuCachePrefetcher.LIMIT));
+            }
+            MessageQueue queue = scheduled.poll();
+            if (policies.isDeliveryPaused(queue.fullName())) {
+                queue.setScheduled(false);
+                endTurn(queue);
+                continue;
+            } else if (QueueObserverView.isBlocked(queue)) {
+                scheduled.add(queue);
+                continue;
+            }
+            expiry.begin(nowMs);
+            statistics.trace().begin(queue, nowMs);
+            int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
+            DispatchStopReason result = queue.dispatch(turn.begin(durablePosition, nowMs, limit, sharers, expiry));
+            expiry.end(queue);
+            switch (result) {
+                case DONE -> {
+                    queue.setScheduled(false);
+                    endTurn(queue);
+                }
+                case NOT_DURABLE -> waitingForDisk.add(queue);
+                case LIMIT -> scheduled.add(queue);
+                default -> throw new IllegalStateException("result=" + result);
+            }
+        }
+        stages.endDelivered();
+        return !scheduled.isEmpty();
+    }
+
+    /** Settles an in-flight message that expired before the client delivered it to the application. */
+    public void expire(QueueConsumer consumer, long deliveryId) {
+        MessageQueue queue = consumer.queue();
+        expiry.begin(clock.time());
+        consumer.takeInFlight(deliveryId, deliveryId, (chunk, index) -> {
+            if (chunk.expirationMs(index) == 0) {
+                queue.requeue(chunk, index);
+            } else {
+                expiry.onEntry(chunk, index);
+            }
+        });
+        expiry.end(queue);
+    }
+
+    /** Removes a message permanently, and adds its number to {@code numbers} if the removal must be journaled. */
+    public void remove(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
+        removal.remove(queue, chunk, index, numbers);
+    }
+
+    /** Drops all messages of a deleted queue. None may still be in flight. */
+    public void discard(MessageQueue queue) {
+        statistics.onDiscarded(queue);
+        removal.discard(queue);
+        historyQueues.remove(queue);
+    }
+
+    /** Creates the filter for a selector; null if the selector is null. */
+    public QueueEntryFilter filter(MessageSelector selector) {
+        return selector == null ? null : new SelectorFilter(selector, log.prefilterFor(selector), message);
+    }
+
+    /** Whether all deliveries of a queue are traced. */
+    public boolean isTraced(MessageQueue queue) {
+        return policies.trace(queue.fullName()) == Tracking.Trace.ON;
+    }
+
+    /** Whether a message has expired and must not be delivered. */
+    public boolean isExpired(QueueEntryChunk chunk, int index) {
+        return chunk.isExpired(index, clock.time());
+    }
+
+    public QueuedMessageReader reader() {
+        return message;
+    }
+
+    /** See {@link QueuedMessageReader#stored}. Valid until the next message is read. */
+    public StoredMessage stored(QueueEntryChunk chunk, int index) {
+        return message.stored(chunk, index);
+    }
+
+    /** Counts a delivery and reads its message. The result is valid until the next message is read. */
+    public QueuedMessageReader readForDelivery(QueueEntryChunk chunk, int index) {
+        deliveredCount++;
+        if (chunk.deliveryCount(index) > 0) {
+            statistics.onRedelivered(MessageQueue.of(chunk));
+        } else {
+            stages.onDelivered(dispatchMs, chunk.number(index));
+        }
+        message.readAgain(chunk, index);
+        return message;
+    }
+
+    /** Like {@link #readForDelivery}, for a message from history, which is marked as such. */
+    public QueuedMessageReader readHistoryForDelivery(QueueEntryChunk chunk, int index) {
+        deliveredCount++;
+        if (chunk.deliveryCount(index) > 0) {
+            statistics.onRedelivered(MessageQueue.of(chunk));
+        }
+        message.readAgain(chunk, index);
+        message.pointAt(rewriter.replayToOriginal(message.current(), 0));
+        return message;
+    }
+
+    /**
+     * Reads a message for browsing, without delivering it. The result is valid until the next message is read.
+     *
+     * @return null if the message does not match, is corrupt, has expired, or its delivery time has not come. A message
+     *     that awaits redelivery is returned
+     */
+    public QueuedMessageReader readForBrowsing(QueueEntryChunk chunk, int index, MessageSelector selector) {
+        long nowMs = clock.time();
+        boolean isEarly = chunk.dueMs(index) > nowMs && chunk.deliveryCount(index) == 0;
+        if (isEarly || chunk.isExpired(index, nowMs)) {
+            return null;
+        }
+        if (!message.read(chunk, index)) {
+            return null;
+        }
+        return selector == null || selector.matches(message.buffer(), message.offset(), message.length())
+                ? message
+                : null;
+    }
+}

@@ -1,0 +1,96 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryDeadlines;
+import io.epona.broker.runtime.BrokerEventLoop;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Releases delayed messages and expires messages when their deadlines pass, and dead-letters those that were deferred.
+ * One timer serves all of them, and none is set while there is no deadline.
+ */
+public final class MessageDeadlineTimer {
+    /** How many chunks one duty cycle processes. */
+    private static final int RUN_LIMIT = 16;
+
+    /** Deadlines are wall-clock times and the clock may be adjusted, so it is checked at this interval. */
+    private static final long CLOCK_CHECK_MS = 1_000;
+
+    /** Retry interval for messages that a former consumer may still hold. */
+    private static final long HOLDER_CHECK_MS = 20;
+
+    private static final long NO_TIMER = Long.MAX_VALUE;
+
+    private final DeadlineHeap<QueueEntryChunk> deadlines;
+    private final ExpiredMessageHandler expiry;
+    private final RedeliveryHandler redelivery;
+    private final DeadLetterMover deadLetters;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private BrokerEventLoop.Timer timer;
+    private long timerMs = NO_TIMER;
+
+    public MessageDeadlineTimer(
+            DeadlineHeap<QueueEntryChunk> deadlines,
+            ExpiredMessageHandler expiry,
+            RedeliveryHandler redelivery,
+            DeadLetterMover deadLetters,
+            BrokerEventLoop loop,
+            EpochClock clock) {
+        this.deadlines = deadlines;
+        this.expiry = expiry;
+        this.redelivery = redelivery;
+        this.deadLetters = deadLetters;
+        this.loop = loop;
+        this.clock = clock;
+    }
+
+    /** Processes a bounded number of due chunks. */
+    public void release() {
+        if (deadlines.nextMs() == DeadlineHeap.NEVER || deadLetters.isSaturated()) {
+            return;
+        }
+        long nowMs = clock.time();
+        QueueEntryChunk chunk = deadlines.pollDue(nowMs);
+        for (int left = RUN_LIMIT; chunk != null; left--) {
+            MessageQueue queue = MessageQueue.of(chunk);
+            if (!queue.awaitedHolders().isEmpty()) {
+                QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
+            } else {
+                expiry.begin(nowMs);
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, expiry, redelivery::deadLetterDeferred);
+                expiry.end(queue);
+            }
+            chunk = left > 1 && !deadLetters.isSaturated() ? deadlines.pollDue(nowMs) : null;
+        }
+    }
+
+    /** Called at the end of a duty cycle. Ensures that another one starts when the next message is due. */
+    public void arm() {
+        long nextMs = deadlines.nextMs();
+        if (nextMs == DeadlineHeap.NEVER || deadLetters.isSaturated()) {
+            return;
+        }
+        long nowMs = clock.time();
+        if (nextMs <= nowMs) {
+            loop.requestCycle();
+            return;
+        }
+        long wakeMs = Math.min(nextMs, nowMs + CLOCK_CHECK_MS);
+        if (wakeMs < timerMs) {
+            if (timer != null) {
+                timer.cancel();
+            }
+            timerMs = wakeMs;
+            timer = loop.schedule(wakeMs - nowMs, this::wake);
+        }
+    }
+
+    private void wake() {
+        timer = null;
+        timerMs = NO_TIMER;
+        loop.requestCycle();
+    }
+}

@@ -1,0 +1,146 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Copies queued messages to the end of the log, and points their queue entries at the copies. Event loop only. */
+public final class MessageRelocator {
+    private final SentMessageRouter router;
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
+    private final RelocationOrigins origins;
+    private final EncodedMessage encoded = new EncodedMessage();
+
+    // The result of the last find. The lists after the first cover only the durable queues.
+    private final List<Entry> found = new ArrayList<>();
+    private final IntArrayList targets = new IntArrayList();
+    private final IntArrayList deliveryCounts = new IntArrayList();
+    private final LongArrayList duesMs = new LongArrayList();
+
+    // The run of a batch's messages that has not been written yet
+    private final MessageBatchRecordBuilder run = new MessageBatchRecordBuilder();
+    private final List<Entry> runEntries = new ArrayList<>();
+    private MessageBatchHeader runHeader;
+
+    private record Entry(QueueEntryChunk chunk, int index) {}
+
+    public MessageRelocator(
+            SentMessageRouter router,
+            JournalEffectWriter effects,
+            JournalReferenceCounts references,
+            RelocationOrigins origins) {
+        this.router = router;
+        this.effects = effects;
+        this.references = references;
+        this.origins = origins;
+    }
+
+    /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */
+    public boolean find(long number, StoredMessage message, long position) {
+        found.clear();
+        targets.clear();
+        deliveryCounts.clear();
+        duesMs.clear();
+        int priority = router.priorityOf(message);
+        for (MessageQueue queue : router.queuesOf(message)) {
+            queue.visit(number, priority, (chunk, index) -> {
+                if (chunk.position(index) == position) {
+                    addFound(queue, chunk, index);
+                }
+            });
+        }
+        return !found.isEmpty();
+    }
+
+    private void addFound(MessageQueue queue, QueueEntryChunk chunk, int index) {
+        found.add(new Entry(chunk, index));
+        if (queue.isDurable()) {
+            targets.addInt(queue.number());
+            deliveryCounts.addInt(chunk.deliveryCount(index));
+            duesMs.addLong(chunk.dueMs(index));
+        }
+    }
+
+    /** Relocates the message whose entries {@link #find} has just found. */
+    public void relocateFound(long number, StoredMessage message, boolean wasSpilled) {
+        // A message that only non-durable subscriptions still hold must not survive a restart.
+        boolean isSpilled = wasSpilled || targets.isEmpty();
+        long copy = effects.messageRelocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
+        repoint(found, copy, found.size());
+    }
+
+    /**
+     * Relocates the queued messages of a batch. Runs of them stay batches: with a record each, the copies of a segment might
+     * not fit into the reserve of a full disk.
+     */
+    public void relocateBatch(JournalMessageRecord batch, long position) {
+        do {
+            StoredMessage message = batch.stored();
+            boolean isQueued = find(batch.number(), message, position);
+            if (isQueued && isAsSent(message)) {
+                addToRun(batch.number(), message);
+            } else if (isQueued) {
+                relocateFound(batch.number(), message, false);
+            }
+        } while (batch.next());
+        writeRun();
+    }
+
+    private void addToRun(long number, StoredMessage message) {
+        if (!continuesRun(number)) {
+            writeRun();
+            IntArrayList runTargets = new IntArrayList();
+            runTargets.addAll(targets);
+            runHeader = new MessageBatchHeader(number, 0, 0, true, runTargets);
+        }
+        run.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
+        runEntries.addAll(found);
+    }
+
+    /** Whether a batch can describe the found entries. It has no delivery counts or due times. */
+    private boolean isAsSent(StoredMessage message) {
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        for (int i = 0; i < targets.size(); i++) {
+            if (deliveryCounts.getInt(i) != 0 || duesMs.getLong(i) != encoded.dueMs()) {
+                return false;
+            }
+        }
+        return !targets.isEmpty();
+    }
+
+    private boolean continuesRun(long number) {
+        return run.count() > 0
+                && number == runHeader.number() + run.count()
+                && targets.equals(runHeader.targets())
+                && found.size() == runEntries.size() / run.count();
+    }
+
+    private void writeRun() {
+        if (run.count() > 0) {
+            repoint(runEntries, effects.messageBatch(runHeader, run, true), runEntries.size() / run.count());
+            run.clear();
+            runEntries.clear();
+        }
+    }
+
+    /** @param shares how many entries refer to each message */
+    private void repoint(List<Entry> entries, long position, int shares) {
+        for (Entry entry : entries) {
+            origins.add(position, entry.chunk().position(entry.index()));
+            references.release(entry.chunk(), entry.index());
+            entry.chunk().relocate(entry.index(), position, shares);
+            references.retain(entry.chunk(), entry.index());
+        }
+    }
+}

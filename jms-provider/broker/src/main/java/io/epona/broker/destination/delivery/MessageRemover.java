@@ -1,0 +1,101 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+
+/** Removes messages from queues, releases their storage, and journals the removals. */
+public final class MessageRemover {
+    /** How many numbers are collected before they are journaled. */
+    static final int BATCH_LIMIT = 4096;
+
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
+    private final InMemoryMessageStore memory;
+    private long removedCount;
+
+    public MessageRemover(JournalEffectWriter effects, JournalReferenceCounts references, InMemoryMessageStore memory) {
+        this.effects = effects;
+        this.references = references;
+        this.memory = memory;
+    }
+
+    /** Whether the journal has the message in this queue, so that its removal must be journaled. */
+    static boolean isRecorded(MessageQueue queue, QueueEntryChunk chunk, int index) {
+        return chunk.position(index) >= 0 && queue.isDurable();
+    }
+
+    /** Removes a message permanently, and adds its number to {@code numbers} if the removal must be journaled. */
+    public void remove(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
+        if (isRecorded(queue, chunk, index)) {
+            numbers.addLong(chunk.number(index));
+        }
+        releaseStorage(chunk, index);
+        queue.remove(chunk, index);
+        removedCount++;
+    }
+
+    /**
+     * Like {@link #remove}, for any number of messages that are removed atomically. A long list is journaled early, in a
+     * record group that stays open; the list is then not empty, and the caller journals the rest.
+     */
+    public void removeInGroup(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
+        if (numbers.size() >= BATCH_LIMIT && isRecorded(queue, chunk, index)) {
+            record(queue, numbers, false);
+            numbers.clear();
+        }
+        remove(queue, chunk, index, numbers);
+    }
+
+    /**
+     * Makes an entry non-persistent, so that a restart does not restore it, and adds its number to {@code numbers}.
+     *
+     * @return false if it would not be restored anyway, memory has no room, or the message is corrupt
+     */
+    boolean moveToMemory(
+            MessageQueue queue, QueueEntryChunk chunk, int index, StoredMessage message, LongArrayList numbers) {
+        // Non-persistent messages routinely fill memory to its limit. At twice the limit, requests are rejected.
+        boolean hasRoom = memory.used() < memory.limit() + memory.limit() / 2;
+        if (!isRecorded(queue, chunk, index)
+                || QueueEntryAttributes.isSpilled(chunk.traits(index))
+                || !hasRoom
+                || !message.isIntact()) {
+            return false;
+        }
+        long slot = memory.store(message);
+        references.release(chunk, index);
+        chunk.relocate(index, ~slot, 1);
+        numbers.addLong(chunk.number(index));
+        return true;
+    }
+
+    /** The number of messages removed since the broker started. */
+    public long removedCount() {
+        return removedCount;
+    }
+
+    /** Journals the removals, if there are any. */
+    void record(MessageQueue queue, LongArrayList numbers, boolean endsGroup) {
+        if (!numbers.isEmpty()) {
+            effects.messagesRemoved(queue.number(), numbers, endsGroup);
+        }
+    }
+
+    /** Drops all messages of a deleted queue. None may still be in flight. */
+    void discard(MessageQueue queue) {
+        queue.forEach(this::releaseStorage);
+        queue.retire();
+    }
+
+    private void releaseStorage(QueueEntryChunk chunk, int index) {
+        references.release(chunk, index);
+        if (chunk.position(index) < 0) {
+            memory.release(~chunk.position(index));
+        }
+    }
+}

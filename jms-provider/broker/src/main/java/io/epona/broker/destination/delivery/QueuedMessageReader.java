@@ -1,0 +1,234 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.compression.MessageCompression;
+import java.util.Arrays;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/**
+ * Reads and verifies queued messages from the journal or memory. The reader points at one message at a time, until the
+ * journal is next used. Corruption is reported for quarantine and never thrown.
+ */
+public final class QueuedMessageReader {
+    /** The most that a record adds to its message: 14 bytes for each of 65,534 queues, and the fixed fields. */
+    public static final int MAX_RECORD_OVERHEAD = 1024 * 1024;
+    /** A generous estimate of what precedes the message in a record for a few queues. */
+    private static final int USUAL_RECORD_OVERHEAD = 256;
+
+    /** Matches no entry, so that {@link #readAgain} does not take a copy for the stored message. */
+    private static final long NO_POSITION = Long.MIN_VALUE;
+
+    private final Journal journal;
+    private final InMemoryMessageStore memory;
+    private final PendingCorruptionReports damage;
+    private final JournalRecordView record = new JournalRecordView();
+    private final JournalMessageRecord stored = new JournalMessageRecord();
+    private final NioBuffer content = new NioBuffer();
+    private long position;
+    private long number;
+    private DirectBuffer buffer;
+    private int offset;
+    private int length;
+    private int checksum;
+    private boolean isPersistent;
+
+    public QueuedMessageReader(Journal journal, InMemoryMessageStore memory, PendingCorruptionReports damage) {
+        this.journal = journal;
+        this.memory = memory;
+        this.damage = damage;
+    }
+
+    /**
+     * Points at the message of an entry.
+     *
+     * @return false if the message is corrupt. It is then reported, and the reader points at a placeholder
+     */
+    boolean read(QueueEntryChunk chunk, int index) {
+        if (find(chunk, index) && MessageChecksum.matches(checksum, buffer, offset, length)) {
+            return true;
+        }
+        damage.report(chunk, index);
+        pointAt(placeholder(MessageQueue.of(chunk).fullName()));
+        return false;
+    }
+
+    /** Points at a message that was just verified. The journal must not have been used since. */
+    void readAgain(QueueEntryChunk chunk, int index) {
+        if (position != chunk.position(index) || number != chunk.number(index)) {
+            read(chunk, index);
+        }
+    }
+
+    /** Returns false if the record is corrupt, unless it is a batch in which this message is unharmed. */
+    private boolean find(QueueEntryChunk chunk, int index) {
+        position = chunk.position(index);
+        number = chunk.number(index);
+        if (position < 0) {
+            isPersistent = false;
+            pointAt(memory.message(~position, content));
+            return true;
+        }
+        try {
+            journal.read(position, record);
+        } catch (JournalFailedException e) {
+            if (e.isDamage()) {
+                return findInDamagedBatch();
+            }
+            throw e;
+        }
+        if (!stored.wrap(record) || !stored.seek(number)) {
+            throw new IllegalStateException(
+                    "record lacks the message: position=" + position + " type=" + record.type() + " number=" + number);
+        }
+        isPersistent = !stored.isSpilled();
+        pointAt(stored.stored());
+        return true;
+    }
+
+    private boolean findInDamagedBatch() {
+        if (!stored.readDamaged(journal, position) || !stored.seek(number)) {
+            return false;
+        }
+        isPersistent = true;
+        pointAt(stored.stored());
+        return true;
+    }
+
+    /**
+     * Well-formed, so that its headers can be read, but with a wrong checksum, so that no copy passes as the original.
+     */
+    private static StoredMessage placeholder(QueueName queue) {
+        StoredMessage empty = new BrokerGeneratedMessageEncoder()
+                .encode(
+                        new BrokerGeneratedMessageEncoder.MessageContent(
+                                !queue.isTopic(), queue.destination(), "", Map.of(), ""),
+                        0);
+        return new StoredMessage(empty.buffer(), empty.offset(), empty.length(), empty.checksumToKeep() == 1 ? 2 : 1);
+    }
+
+    /** Reads a message for its headers. A corrupt one yields a placeholder without id and properties. */
+    public StoredMessage stored(QueueEntryChunk chunk, int index) {
+        read(chunk, index);
+        return current();
+    }
+
+    /** Reads a message for copying; null if it is corrupt. */
+    public StoredMessage intact(QueueEntryChunk chunk, int index) {
+        return read(chunk, index) ? current() : null;
+    }
+
+    /** Reads a message of a large transaction, which is in no queue yet; null if it is corrupt. */
+    public StoredMessage pending(QueueEntryChunk chunk, int index) {
+        if (find(chunk, index) && current().isIntact()) {
+            return current();
+        }
+        damage.report(chunk.position(index));
+        return null;
+    }
+
+    /** Quarantines the bytes of a corrupt message of a large transaction, which no queue will refer to. */
+    public void quarantinePending(QueueEntryChunk chunk, int index) {
+        byte[] message = salvage(chunk, index);
+        damage.report(new PendingCorruptionReports.Orphan(
+                chunk.position(index), message == null ? rawRecord(chunk, index, 0) : message));
+    }
+
+    /** Returns a message's bytes without verification, or null if it cannot be located in its record. */
+    public byte[] salvage(QueueEntryChunk chunk, int index) {
+        if (find(chunk, index)) {
+            return current().bytes();
+        }
+        int messageLength = chunk.length(index);
+        if (stored.readDamaged(journal, position)) {
+            boolean isLocated = stored.seekUnverified(number) && stored.length() == messageLength;
+            return isLocated ? stored.stored().bytes() : null;
+        }
+        // The message is the last part of the record body, after its length field.
+        content.wrap(Arrays.copyOf(
+                journal.readUnchecked(position, JournalRecordFormat.HEADER_LENGTH), JournalRecordFormat.HEADER_LENGTH));
+        long start =
+                (long) JournalRecordFormat.HEADER_LENGTH + JournalRecordFormat.bodyLength(content, 0) - messageLength;
+        if (start > JournalRecordFormat.HEADER_LENGTH && start < MAX_RECORD_OVERHEAD) {
+            byte[] bytes = journal.readUnchecked(position, (int) start + messageLength);
+            content.wrap(bytes);
+            if (bytes.length == start + messageLength && content.getInt((int) start - Integer.BYTES) == messageLength) {
+                return Arrays.copyOfRange(bytes, (int) start, bytes.length);
+            }
+        }
+        return null;
+    }
+
+    /** Returns the bytes from the start of an entry's record: this many, and at least what a record of only that message has. */
+    public byte[] rawRecord(QueueEntryChunk chunk, int index, int recordLength) {
+        return journal.readUnchecked(
+                chunk.position(index), Math.max(recordLength, chunk.length(index) + USUAL_RECORD_OVERHEAD));
+    }
+
+    StoredMessage current() {
+        return new StoredMessage(buffer, offset, length, checksum);
+    }
+
+    /** Points at a copy instead of the message that was read. */
+    void pointAt(StoredMessage message) {
+        if (buffer != message.buffer()) {
+            // Skipping a redundant store avoids the GC write barrier.
+            buffer = message.buffer();
+        }
+        offset = message.offset();
+        length = message.length();
+        checksum = message.checksum();
+    }
+
+    /**
+     * If the message is compressed, points at a decompressed copy with a checksum of its own.
+     *
+     * @return the number of bytes by which the message has grown
+     */
+    public int decompress() {
+        if (!MessageCompression.isCompressed(buffer, offset, length)) {
+            return 0;
+        }
+        int storedLength = length;
+        NioBuffer copy = new NioBuffer();
+        copy.wrap(MessageCompression.decompress(buffer, offset, length));
+        pointAt(new StoredMessage(copy, 0, copy.capacity()));
+        position = NO_POSITION;
+        return length - storedLength;
+    }
+
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    public int offset() {
+        return offset;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** The checksum to send with the message. */
+    public int checksum() {
+        return current().checksumToKeep();
+    }
+
+    /** Whether the message survives a restart. */
+    public boolean isPersistent() {
+        return isPersistent;
+    }
+}

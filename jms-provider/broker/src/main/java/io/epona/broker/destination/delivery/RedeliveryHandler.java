@@ -1,0 +1,183 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryDeadlines;
+import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RequeueRecordEncoder;
+import io.epona.broker.storage.effect.RequeuedMessages;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Handles in-flight messages that were not acknowledged: requeues them for immediate or delayed redelivery, or
+ * dead-letters them. Messages that are requeued together are journaled in batches.
+ */
+public final class RedeliveryHandler implements QueueEntryVisitor {
+    /** Minimum redelivery delay for a message that cannot be dead-lettered for lack of room. */
+    private static final long RETRY_MS = 1_000;
+
+    private final DeadLetterMover deadLetters;
+    private final ExpiredMessageHandler expiry;
+    private final MessageRemover removal;
+    private final RequeueRecordEncoder writer;
+    private final EpochClock clock;
+    private final RequeuedMessages returned = new RequeuedMessages();
+    private final LongArrayList dropped = new LongArrayList();
+    private MessageQueue queue;
+    private RequeueReason reason;
+    private DeliveryPolicy policy;
+    private boolean mayDeadLetter;
+    private boolean isFirst;
+    private long nowMs;
+    private int batchCount;
+
+    public RedeliveryHandler(
+            DeadLetterMover deadLetters,
+            ExpiredMessageHandler expiry,
+            MessageRemover removal,
+            JournalEffectWriter effects,
+            EpochClock clock) {
+        this.deadLetters = deadLetters;
+        this.expiry = expiry;
+        this.removal = removal;
+        this.writer = new RequeueRecordEncoder(effects);
+        this.clock = clock;
+    }
+
+    /** Why messages are requeued. */
+    public enum RequeueReason {
+        /** They were not delivered to the application. */
+        UNSEEN,
+        /** They were delivered to the application. */
+        DELIVERED,
+        /**
+         * The client is gone, and the application may have received them. They count as delivered, but only the first
+         * one is assumed to have been received, so only it can be dead-lettered or delayed.
+         */
+        LOST
+    }
+
+    /** Requeues a consumer's deliveries in this inclusive range of ids. */
+    public void requeue(QueueConsumer consumer, long from, long to, RequeueReason newReason) {
+        begin(consumer.queue(), newReason);
+        consumer.takeInFlight(from, to, this);
+        endBatch();
+    }
+
+    /** Requeues the messages of one queue that a transaction had consumed and locked. */
+    public void requeue(MessageQueue from, XaLockedMessages messages) {
+        begin(from, RequeueReason.DELIVERED);
+        messages.forEach(this);
+        endBatch();
+    }
+
+    private void begin(MessageQueue newQueue, RequeueReason newReason) {
+        queue = newQueue;
+        reason = newReason;
+        policy = deadLetters.policy(queue);
+        mayDeadLetter = deadLetters.routes().limitsDeliveries(queue.fullName());
+        isFirst = true;
+        nowMs = clock.time();
+        beginBatch();
+    }
+
+    private void beginBatch() {
+        batchCount = 0;
+        returned.clear();
+        dropped.clear();
+        expiry.begin(nowMs);
+    }
+
+    private void endBatch() {
+        expiry.end(queue);
+        removal.record(queue, dropped, true);
+        writer.messagesReturned(queue.number(), returned);
+    }
+
+    @Override
+    public void onEntry(QueueEntryChunk chunk, int index) {
+        if (batchCount == MessageRemover.BATCH_LIMIT) {
+            endBatch();
+            beginBatch();
+        }
+        batchCount++;
+        boolean isCertain = reason == RequeueReason.DELIVERED || reason == RequeueReason.LOST && isFirst;
+        isFirst = false;
+        if (isCertain || reason == RequeueReason.LOST && isFarFromLast(chunk.deliveryCount(index))) {
+            chunk.countDelivery(index);
+        }
+        if (chunk.isExpired(index, nowMs)) {
+            expiry.onEntry(chunk, index);
+        } else if (reason == RequeueReason.UNSEEN) {
+            queue.requeue(chunk, index);
+        } else {
+            redeliver(chunk, index, isCertain);
+        }
+    }
+
+    /** Whether another delivery would not be the last allowed. The first always counts, for JMSRedelivered. */
+    private boolean isFarFromLast(int deliveryCount) {
+        return !mayDeadLetter || deliveryCount == 0 || deliveryCount + 1 < policy.maxDeliveries();
+    }
+
+    /** The jitter depends only on the delivery, so that simulations are reproducible. */
+    private long delayMs(long messageNumber, int deliveryCount) {
+        long seed = (messageNumber * 31 + deliveryCount) * 31 + queue.number();
+        return policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());
+    }
+
+    /** Dead-letters a ready message that had to wait for its turn, unless the delivery limit was raised meanwhile. */
+    void deadLetterDeferred(QueueEntryChunk chunk, int index) {
+        queue = MessageQueue.of(chunk);
+        nowMs = clock.time();
+        if (deadLetters.routes().limitsDeliveries(queue.fullName())
+                && chunk.deliveryCount(index) >= deadLetters.policy(queue).maxDeliveries()) {
+            dropped.clear();
+            long dueMs = deadLetter(chunk, index, 0);
+            removal.record(queue, dropped, true);
+            if (dueMs != 0) {
+                queue.delay(chunk, index, dueMs);
+            }
+        }
+    }
+
+    /** @return the due time of a message that stays, or 0 if it has left the queue */
+    private long deadLetter(QueueEntryChunk chunk, int index, long delayMs) {
+        DeadLetterMover.DeadLetterCause cause = DeadLetterMover.DeadLetterCause.MAX_DELIVERIES;
+        return switch (deadLetters.deadLetter(queue, chunk, index, cause, nowMs)) {
+            case MOVED -> 0;
+            case TO_BE_DROPPED -> {
+                removal.remove(queue, chunk, index, dropped);
+                yield 0;
+            }
+            case TO_BE_KEPT -> nowMs + Math.max(delayMs, RETRY_MS);
+            case TO_BE_DEFERRED -> QueueEntryDeadlines.DEAD_LETTER_DUE_MS;
+        };
+    }
+
+    private void redeliver(QueueEntryChunk chunk, int index, boolean isCertain) {
+        int count = chunk.deliveryCount(index);
+        long delayMs = isCertain && policy.redeliveryDelayMs() > 0 ? delayMs(chunk.number(index), count) : 0;
+        long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
+        if (isCertain && mayDeadLetter && count >= policy.maxDeliveries()) {
+            dueMs = deadLetter(chunk, index, delayMs);
+            if (dueMs == 0) {
+                return;
+            }
+        }
+        if (MessageRemover.isRecorded(queue, chunk, index) && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
+            returned.add(chunk.number(index), count, dueMs);
+        }
+        if (dueMs == 0) {
+            queue.requeue(chunk, index);
+        } else {
+            queue.delay(chunk, index, dueMs);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.storage.index.SelectorIndexPrefilter;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryFilter;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.selector.MessageSelector;
+
+/** Filters queue entries with a JMS message selector. */
+record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter sieve, QueuedMessageReader message)
+        implements QueueEntryFilter {
+    /** A long selector costs as much as many short ones. */
+    private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
+
+    @Override
+    public boolean matches(QueueEntryChunk chunk, int index) {
+        return message.read(chunk, index) && selector.matches(message.buffer(), message.offset(), message.length());
+    }
+
+    @Override
+    public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
+        return sieve.mayMatch(chunk.position(index), chunk.length(index), budget);
+    }
+
+    @Override
+    public int cost() {
+        return selector.text().length() >>> CHARACTERS_PER_UNIT_SHIFT;
+    }
+
+    @Override
+    public String toString() {
+        return selector.text();
+    }
+}

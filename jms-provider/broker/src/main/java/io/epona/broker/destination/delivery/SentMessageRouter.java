@@ -1,0 +1,493 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.storage.archive.HistoryGaps;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.OrderedQueueInserter;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.message.selector.MessageGroupReader;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * Routes sent messages, stores them in the journal or memory, and adds them to their destination's queues. Event loop
+ * only.
+ */
+public final class SentMessageRouter {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SentMessageRouter.class);
+    private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
+
+    /** The delivery counts of an undelivered message that is in one queue. */
+    private static final IntArrayList NO_DELIVERIES = new IntArrayList(new int[1], 1, 0);
+
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final InMemoryMessageStore memory;
+    private final JournalReferenceCounts references;
+    private final HistoryGaps gaps;
+    private final boolean isJournalDurable;
+    private final EncodedMessage encoded = new EncodedMessage();
+    private final MessageGroupReader groups = new MessageGroupReader();
+    private final MessageBatchRecordBuilder batch = new MessageBatchRecordBuilder();
+    /** The message that {@link #encoded} wraps. */
+    private StoredMessage read;
+
+    private final LongArrayList againDueMs = new LongArrayList(new long[1], 1, 0);
+    private final IntArrayList durableTargets = new IntArrayList();
+    private final List<MessageQueue> selected = new ArrayList<>();
+    private final MessageNumberSequence numbers;
+    private long publishedCount;
+    private AppendListener appendListener = (destination, number, length) -> {};
+
+    /** Notified of each new persistent message in the journal, in number order. Copies are not new. */
+    @FunctionalInterface
+    public interface AppendListener {
+        /** @param destination the number of the message's queue or topic */
+        void onAppended(int destination, long number, int length);
+    }
+
+    public SentMessageRouter(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            InMemoryMessageStore memory,
+            JournalReferenceCounts references,
+            HistoryGaps gaps,
+            MessageNumberSequence numbers,
+            boolean isJournalDurable) {
+        this.gaps = gaps;
+        this.destinations = destinations;
+        this.references = references;
+        this.effects = effects;
+        this.memory = memory;
+        this.isJournalDurable = isJournalDurable;
+        this.numbers = numbers;
+    }
+
+    public long lastNumber() {
+        return numbers.last();
+    }
+
+    /** Allocates the next number of the sequence that messages and transactions share. */
+    public long takeNumber() {
+        return numbers.take();
+    }
+
+    /** The number of messages sent since the broker started, including those that no queue received. */
+    public long publishedCount() {
+        return publishedCount;
+    }
+
+    public void setAppendListener(AppendListener listener) {
+        appendListener = listener;
+    }
+
+    /** Reports a persistent message that a large transaction has journaled, now that its commit has numbered it. */
+    public void onCommitted(SendDestination target, long number, int length) {
+        appendListener.onAppended(target.number(), number, length);
+    }
+
+    /** Counts messages sent to a target. */
+    public void onPublished(SendDestination target, long count) {
+        publishedCount += count;
+        target.onPublished(count);
+    }
+
+    /** Ensures that later message numbers are greater than this one. */
+    public void resumeAfter(long number) {
+        numbers.resumeAfter(number);
+    }
+
+    /**
+     * Resolves and authorizes a message's destination.
+     *
+     * @param previous the target of the sender's previous message, which is tried first and is already authorized
+     */
+    public SendDestination route(StoredMessage message, SendDestination previous, DestinationAuthorizer sender)
+            throws RequestRejectedException {
+        requireWellFormed(message);
+        boolean isQueue = encoded.isForQueue();
+        if (!isQueue && encoded.destinationKind() != DestinationKind.TOPIC.value()) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "message destination is not a queue or topic: kind=" + encoded.destinationKind());
+        }
+        if (previous != null && isFor(previous, message)) {
+            return previous;
+        }
+        int at = encoded.offset(MessagePart.DESTINATION);
+        int length = encoded.length(MessagePart.DESTINATION);
+        SendDestination known = destinations.targets().find(encoded.buffer(), at, length, isQueue);
+        if (known != null) {
+            sender.checkSend(known.nameText(), isQueue);
+            return known;
+        }
+        String name = encoded.text(MessagePart.DESTINATION);
+        sender.checkSend(name, isQueue);
+        return destinations.target(name, isQueue, sender);
+    }
+
+    /** Whether a message is well-formed and addressed to a target that still exists. */
+    public boolean isFor(SendDestination target, StoredMessage message) {
+        read(message);
+        DestinationKind kind = target.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
+        return !target.isDeleted()
+                && encoded.isWellFormed()
+                && encoded.destinationKind() == kind.value()
+                && target.hasName(
+                        encoded.buffer(),
+                        encoded.offset(MessagePart.DESTINATION),
+                        encoded.length(MessagePart.DESTINATION));
+    }
+
+    /** Whether a well-formed message is addressed to a temporary destination, which need not exist. */
+    public boolean isForTemporary(StoredMessage message) {
+        read(message);
+        return TemporaryDestinations.isTemporary(encoded.text(MessagePart.DESTINATION));
+    }
+
+    /** Rejects a malformed message. May be called before the message is due to be processed. */
+    public void requireWellFormed(StoredMessage message) {
+        read(message);
+        if (!encoded.isWellFormed()) {
+            throw new ProtocolViolationException(
+                    ErrorCode.MALFORMED_FRAME, "message is truncated: length=" + message.length());
+        }
+    }
+
+    /** The queues that may receive a message that the broker has stored; none if its destination was deleted. */
+    public List<MessageQueue> queuesOf(StoredMessage message) {
+        read(message);
+        return destinations.queuesOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+    }
+
+    /** The priority of a message that the broker has stored. */
+    public int priorityOf(StoredMessage message) {
+        read(message);
+        return encoded.priority();
+    }
+
+    /** The durability level that the message's confirmation must wait for. */
+    public Durability levelOf(StoredMessage message) {
+        read(message);
+        return encoded.level(effects.defaultLevel());
+    }
+
+    /**
+     * Stores a message and adds it to the target's queues that accept it.
+     *
+     * @param sender null if the broker itself sends it
+     * @param origin the producer sequence that becomes durable with the message, or null
+     * @param endsGroup false within a transaction
+     * @return whether the message was journaled as persistent
+     */
+    public boolean publish(
+            SendDestination target,
+            StoredMessage message,
+            SendingConnectionIdentity sender,
+            ProducerSequence origin,
+            boolean endsGroup) {
+        onPublished(target, 1);
+        List<MessageQueue> queues = target.selected(message, sender, selected);
+        // A subscription that is catching up reads its messages from the journal, even if the retention has ended.
+        boolean isRetained = target.isRetained() || target.hasCatchUpSubscription();
+        if (!isRetained && !target.isQueue() && target.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
+            noteGap(target, message, origin, endsGroup);
+        }
+        return (isRetained || !queues.isEmpty())
+                && store(target.number(), queues, isRetained, message, origin, endsGroup);
+    }
+
+    /**
+     * A sender takes the last record of its send for the one that has its sequence, and lets compaction drop the earlier
+     * ones. So the record of a gap must not be the last.
+     */
+    private void noteGap(SendDestination topic, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
+        read(message);
+        boolean isRecorded = encoded.isPersistent() && gaps.onNotJournaled(topic.name(), takeNumber(), endsGroup);
+        if (isRecorded && origin != null && !origin.equals(NO_ORIGIN)) {
+            effects.producerAdvanced(origin.producerId(), origin.sequence(), endsGroup);
+        }
+    }
+
+    /**
+     * Withholds a transaction's messages that have no journal record until the last record, its commit, is durable.
+     *
+     * <p>Otherwise: 1. A consumer receives a non-persistent one. 2. The broker crashes and loses the commit. 3. The
+     * transaction is rolled back, or is replayed and delivers the message again.
+     *
+     * @param firstNumber the lowest number that the transaction's messages may have
+     */
+    public void withholdUnjournaled(long firstNumber, Collection<SendDestination> targets) {
+        if (hasUnjournaledFrom(firstNumber)) {
+            for (SendDestination target : new HashSet<>(targets)) {
+                for (MessageQueue queue : target.queues()) {
+                    queue.releaseWithheld(effects.durablePosition());
+                    queue.withhold(firstNumber, effects.lastPosition());
+                }
+            }
+        }
+    }
+
+    /** Whether the journal is durable, and a message with this number or a higher one was queued without a record. */
+    public boolean hasUnjournaledFrom(long firstNumber) {
+        return isJournalDurable && numbers.lastUnjournaled() >= firstNumber;
+    }
+
+    /** The queues that accepted the message that was just published to this target. Valid until the next one. */
+    public List<MessageQueue> lastQueues(SendDestination target) {
+        return target.isSelective() ? selected : target.queues();
+    }
+
+    /**
+     * Like {@link #publish}, for the messages in {@code [from, to)}. Runs of persistent ones share a journal record.
+     *
+     * @param origin that of the first message, or null
+     * @return whether all were journaled as persistent
+     */
+    public boolean publishAll(
+            SendDestination target,
+            List<StoredMessage> messages,
+            int from,
+            int to,
+            SendingConnectionIdentity sender,
+            ProducerSequence origin,
+            boolean endsGroup) {
+        boolean isBatched = to - from > 1 && acceptsBatches(target);
+        boolean areStored = true;
+        int start = from;
+        while (start < to) {
+            ProducerSequence first = origin == null
+                    ? NO_ORIGIN
+                    : new ProducerSequence(origin.producerId(), origin.sequence() + (start - from));
+            if (isBatched && collectBatch(messages, start, to) > 1) {
+                storeBatch(target, messages.subList(start, start + batch.count()), first, endsGroup);
+                start += batch.count();
+            } else {
+                areStored &= publish(target, messages.get(start++), sender, first, endsGroup);
+            }
+        }
+        return areStored;
+    }
+
+    /** Whether all persistent messages to a target are journaled for the same queues. */
+    private boolean acceptsBatches(SendDestination target) {
+        return isJournalDurable
+                && effects.format().allows(MessageBatchRecordBuilder.VERSION)
+                && !target.isSelective()
+                && (target.isRetained() || hasDurableQueue(target.queues()));
+    }
+
+    /** Fills the batch with the persistent messages from an index on, and returns their number. */
+    private int collectBatch(List<StoredMessage> messages, int start, int end) {
+        batch.clear();
+        for (int i = start; i < end; i++) {
+            StoredMessage message = messages.get(i);
+            read(message);
+            if (!encoded.isPersistent() || !batch.hasRoomFor(message.length())) {
+                break;
+            }
+            batch.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
+        }
+        return batch.count();
+    }
+
+    private void storeBatch(
+            SendDestination target, List<StoredMessage> messages, ProducerSequence origin, boolean endsGroup) {
+        onPublished(target, messages.size());
+        long first = takeNumber();
+        resumeAfter(first + messages.size() - 1);
+        MessageBatchHeader header = new MessageBatchHeader(
+                first, origin.producerId(), origin.sequence(), false, durableTargets(target.queues()));
+        long position = effects.messageBatch(header, batch, endsGroup);
+        for (int i = 0; i < messages.size(); i++) {
+            EntryFields fields = entryFields(messages.get(i), false);
+            appendListener.onAppended(target.number(), first + i, fields.length());
+            enqueue(target.queues(), first + i, position, fields);
+        }
+    }
+
+    /** Like {@link #publish}, for the broker's own message to a queue, regardless of the queue's limits. */
+    void store(MessageQueue queue, StoredMessage message, boolean endsGroup) {
+        store(queue.number(), List.of(queue), false, message, null, endsGroup);
+    }
+
+    /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
+    private boolean store(
+            int destination,
+            List<MessageQueue> queues,
+            boolean isRetained,
+            StoredMessage message,
+            ProducerSequence origin,
+            boolean endsGroup) {
+        read(message);
+        boolean isPersistent = isJournalDurable && encoded.isPersistent() && (isRetained || hasDurableQueue(queues));
+        if (queues.isEmpty() && !isPersistent) {
+            return false;
+        }
+        boolean isSpilled = !isPersistent && isJournalDurable && memory.isFull();
+        long number = takeNumber();
+        // Read the fields before appending: an append may recycle the buffer that holds this message.
+        EntryFields fields = entryFields(message, isSpilled);
+        long position;
+        if (isPersistent || isSpilled) {
+            position = effects.messageAdded(
+                    number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
+        } else {
+            numbers.onUnjournaled();
+            long slot = memory.store(message);
+            memory.retain(slot, queues.size() - 1);
+            position = ~slot;
+        }
+        if (isPersistent) {
+            appendListener.onAppended(destination, number, fields.length());
+        }
+        enqueue(queues, number, position, fields);
+        return isPersistent;
+    }
+
+    /** The fields of a message that its queue entries keep. */
+    private record EntryFields(
+            int length, int priority, long expirationMs, long dueMs, long group, boolean isSpilled) {}
+
+    private EntryFields entryFields(StoredMessage message, boolean isSpilled) {
+        read(message);
+        return new EntryFields(
+                message.length(),
+                encoded.priority(),
+                encoded.expirationMs(),
+                encoded.dueMs(),
+                groups.groupOf(encoded),
+                isSpilled);
+    }
+
+    private void enqueue(List<MessageQueue> queues, long number, long position, EntryFields fields) {
+        int traits = QueueEntryAttributes.of(queues.size(), fields.isSpilled(), 0);
+        for (int i = 0; i < queues.size(); i++) {
+            MessageQueue queue = queues.get(i);
+            references.retain(position, QueueEntryAttributes.share(fields.length(), traits));
+            queue.add(
+                    number,
+                    position,
+                    fields.length(),
+                    fields.priority(),
+                    fields.expirationMs(),
+                    fields.dueMs(),
+                    traits);
+            if (fields.group() != MessageGroupKey.NONE) {
+                queue.setLastGroup(fields.priority(), fields.group());
+            }
+        }
+    }
+
+    /**
+     * Inserts a copy of a message from history into a subscription, in number order. The copy is journaled as a
+     * relocation, like those of compaction, so it does not count as a new message of the topic.
+     */
+    public void storeFromHistory(MessageQueue subscription, StoredMessage message, long number) {
+        read(message);
+        boolean isSpilled = !subscription.isDurable();
+        long dueMs = encoded.dueMs();
+        againDueMs.setLong(0, dueMs);
+        long position = effects.messageRelocated(
+                number, isSpilled, durableTargets(List.of(subscription)), NO_DELIVERIES, againDueMs, message);
+        add(subscription, message, number, position, dueMs, isSpilled);
+    }
+
+    /**
+     * Adds a message from history to a non-durable subscription by reference, without copying it.
+     *
+     * @param number the message number, higher than any that the subscription has received
+     * @param position the journal position, in a segment that is not about to be dropped
+     * @param dueMs the earliest delivery time, or 0 for no delay
+     */
+    public void addByReference(
+            MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
+        add(subscription, message, number, position, dueMs, false);
+    }
+
+    private void add(
+            MessageQueue subscription,
+            StoredMessage message,
+            long number,
+            long position,
+            long dueMs,
+            boolean isSpilled) {
+        read(message);
+        int traits = QueueEntryAttributes.of(1, isSpilled, 0);
+        references.retain(position, QueueEntryAttributes.share(message.length(), traits));
+        OrderedQueueInserter.add(
+                subscription,
+                new OrderedQueueInserter.Entry(
+                        number,
+                        position,
+                        message.length(),
+                        encoded.priority(),
+                        dueMs,
+                        traits,
+                        groups.groupOf(encoded)));
+    }
+
+    /** Decodes a message, unless it is the one that was decoded last. */
+    private void read(StoredMessage message) {
+        if (message != read) {
+            read = null;
+            if (!encoded.wrap(message.buffer(), message.offset(), message.length())) {
+                throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "not a message: " + encoded.describe());
+            }
+            read = message;
+        }
+    }
+
+    /** Logs a rejected message for which no sender awaits a response. */
+    public void logRejection(String sender, RequestRejectedException refusal) {
+        LOGGER.warn(
+                "message rejected: sender={} code={} reason={}",
+                sender,
+                refusal.code().label(),
+                refusal.getMessage());
+    }
+
+    public static boolean hasDurableQueue(List<MessageQueue> queues) {
+        for (int i = 0; i < queues.size(); i++) {
+            if (queues.get(i).isDurable()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private IntArrayList durableTargets(List<MessageQueue> queues) {
+        durableTargets.clear();
+        for (int i = 0; i < queues.size(); i++) {
+            MessageQueue queue = queues.get(i);
+            if (queue.isDurable()) {
+                durableTargets.addInt(queue.number());
+            }
+        }
+        return durableTargets;
+    }
+}

@@ -1,0 +1,145 @@
+package io.epona.broker.destination.flow;
+
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.protocol.ErrorCode;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The credit of one session, in bytes. Event loop only.
+ *
+ * <p>Grants keep {@code credit + processing <= window}. A {@link Bottleneck} withholds a message's credit by shrinking the
+ * window, so the credit of the session's other messages keeps circulating in what is left.
+ */
+public final class ProducerCredit implements ProducerThrottle.Waiter {
+    /** A shrunken window doubles at this interval. Restoring it at once would let in a burst that delays all consumers. */
+    private static final long GROWTH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long MIN_GROWN_WINDOW = 64 * 1024;
+
+    /** A grant is due when the client has at most this multiple of it left, as after using a quarter of an idle window. */
+    private static final int LEFT_PER_GRANT = 3;
+
+    private final BrokerEventLoop loop;
+    private final ProducerThrottle throttle;
+    private final long fullWindow;
+    private final LongConsumer grants;
+    private final Consumer<ProducerCredit> onRelease;
+
+    /** Negative if the last message exceeded it. */
+    private long credit;
+
+    /** The size of the messages that are blocked, or not yet durable. */
+    private long processing;
+
+    /** Not positive only while a bottleneck owes enough to make it positive. */
+    private long window;
+
+    private boolean hasShrunk;
+    private long steadySinceNs;
+
+    ProducerCredit(
+            BrokerEventLoop loop,
+            ProducerThrottle throttle,
+            long fullWindow,
+            LongConsumer grants,
+            Consumer<ProducerCredit> onRelease) {
+        this.loop = loop;
+        this.throttle = throttle;
+        this.fullWindow = fullWindow;
+        this.grants = grants;
+        this.onRelease = onRelease;
+    }
+
+    /** Resets the window when the session opens, and returns the initial credit. */
+    public long begin() {
+        release();
+        credit = fullWindow;
+        window = fullWindow;
+        processing = 0;
+        return credit;
+    }
+
+    /** Whether the client may send a message after this many more bytes. */
+    public boolean covers(int bytes) {
+        return credit > bytes;
+    }
+
+    /** Charges an incoming message. */
+    public void use(int bytes) {
+        if (credit <= 0) {
+            throw new ProtocolViolationException(ErrorCode.CREDIT_EXCEEDED, "send without credit: credit=" + credit);
+        }
+        credit -= bytes;
+        processing += bytes;
+        throttle.onMessage();
+    }
+
+    /** Returns the credit of processed messages. */
+    public void replenish(long bytes) {
+        // A message may become durable after the session was reopened with a new window.
+        processing = Math.max(0, processing - bytes);
+        if (grantable() > 0 && grantable() * LEFT_PER_GRANT >= credit && !throttle.mustWait(this)) {
+            growIfSteady();
+            grantCredit();
+        }
+    }
+
+    private long grantable() {
+        return window - processing - credit;
+    }
+
+    private void growIfSteady() {
+        if (hasShrunk) {
+            markSteady();
+        } else if (window < fullWindow && loop.nanoTime() - steadySinceNs >= GROWTH_INTERVAL_NS) {
+            window = Math.min(fullWindow, Math.max(2 * window, MIN_GROWN_WINDOW));
+            markSteady();
+        }
+    }
+
+    /** Starts the interval after which the window grows, unless it shrinks again. */
+    void markSteady() {
+        hasShrunk = false;
+        steadySinceNs = loop.nanoTime();
+    }
+
+    long window() {
+        return window;
+    }
+
+    long fullWindow() {
+        return fullWindow;
+    }
+
+    void shrink(long bytes) {
+        window -= bytes;
+        hasShrunk = true;
+    }
+
+    /** Widens the window and grants the difference at once, however small: the client may be waiting for it. */
+    void widen(long bytes) {
+        window += bytes;
+        assert window <= fullWindow;
+        if (grantable() > 0 && !throttle.mustWait(this)) {
+            grantCredit();
+        }
+    }
+
+    @Override
+    public void grantCredit() {
+        long bytes = grantable();
+        if (bytes > 0) {
+            credit += bytes;
+            grants.accept(bytes);
+        }
+    }
+
+    /** Stops waiting for credit. */
+    public void release() {
+        throttle.forget(this);
+        onRelease.accept(this);
+    }
+}

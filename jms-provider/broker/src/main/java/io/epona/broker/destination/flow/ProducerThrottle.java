@@ -1,0 +1,168 @@
+package io.epona.broker.destination.flow;
+
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.journal.Journal;
+import io.epona.protocol.ErrorCode;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or the
+ * ingest rate is exceeded, and rejects messages that do not fit on disk. Event loop only.
+ */
+public final class ProducerThrottle {
+    /** The size of a record beyond its message: a fixed part, and a part per queue. */
+    private static final int RECORD_OVERHEAD = 128;
+
+    private static final int QUEUE_OVERHEAD = 16;
+
+    /**
+     * Background work pauses above this many bytes not yet durable, which bounds the latency that it adds for clients.
+     */
+    private static final int BACKGROUND_LIMIT = 512 * 1024;
+
+    /** How many messages may be ahead of the ingest rate; a restart or failover takes longer than they are ahead. */
+    private static final long BURST = 100_000;
+
+    /** A producer that waits for credit. */
+    public interface Waiter {
+        /** Called when there is room again. */
+        void grantCredit();
+    }
+
+    private final BrokerEventLoop loop;
+    private final Journal journal;
+    private final InMemoryMessageStore memory;
+    private final boolean canSpill;
+    private final HeapBudget heap;
+    private final Set<Waiter> waiting = new LinkedHashSet<>();
+
+    /** The messages beyond the ingest rate at the time {@link #excessUs}, plus those since. */
+    private long excess;
+
+    private long excessUs;
+    private boolean isReopenScheduled;
+
+    public ProducerThrottle(
+            BrokerEventLoop loop,
+            Journal journal,
+            InMemoryMessageStore memory,
+            BrokerCoreSettings settings,
+            EpochClock clock) {
+        this.loop = loop;
+        this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
+        this.journal = journal;
+        this.memory = memory;
+        this.canSpill = settings.isDurable();
+        this.heap = new HeapBudget(settings.heapBudget(), memory, clock);
+    }
+
+    public HeapBudget heap() {
+        return heap;
+    }
+
+    /** Whether producers must wait. If so, the waiter is granted credit when there is room again. */
+    public boolean mustWait(Waiter waiter) {
+        boolean isClosed = isClosed();
+        if (isClosed) {
+            waiting.add(waiter);
+        }
+        return isClosed;
+    }
+
+    private boolean isClosed() {
+        return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull()) || isRateExceeded();
+    }
+
+    /** Counts a message that a client has sent. */
+    void onMessage() {
+        excess++;
+    }
+
+    /**
+     * Whether more than a million messages arrive per second. A message number is its arrival time in microseconds, so the
+     * numbers would run ahead of the clock, and a restart could reuse those of lost messages.
+     */
+    private boolean isRateExceeded() {
+        long nowUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
+        excess = Math.max(0, excess - (nowUs - excessUs));
+        excessUs = nowUs;
+        if (excess > BURST && !isReopenScheduled) {
+            // A duty cycle follows every timer.
+            isReopenScheduled = true;
+            loop.schedule(TimeUnit.MICROSECONDS.toMillis(excess - BURST) + 1, () -> isReopenScheduled = false);
+        }
+        return excess > BURST;
+    }
+
+    /** Whether the write backlog is large enough for background work to pause briefly. */
+    public boolean isDiskBusy() {
+        return journal.appendPosition() - journal.durablePosition() > BACKGROUND_LIMIT;
+    }
+
+    /** Whether the disk has no room for more messages, only for operations that free space. */
+    public boolean isDiskFull() {
+        return journal.isFull();
+    }
+
+    /** Whether this many bytes of messages can be written in one group, whatever the segment size. */
+    public boolean hasRoomFor(long length) {
+        return journal.hasRoomFor(length);
+    }
+
+    /** Whether there is room for this many messages of this total size, each in this many queues. */
+    boolean hasRoomFor(int count, int length, int queueCount) {
+        return hasRoomFor(recordLength(count, length, queueCount));
+    }
+
+    private static long recordLength(int count, int length, int queueCount) {
+        return length + count * (RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount);
+    }
+
+    /** Rejects a message that needs a segment of its own if the disk has no room for one. */
+    public void checkRoomFor(StoredMessage message, int queueCount) throws RequestRejectedException {
+        checkRoomFor(1, message.length(), queueCount);
+    }
+
+    void checkRoomFor(int count, int messagesLength, int queueCount) throws RequestRejectedException {
+        long length = recordLength(count, messagesLength, queueCount);
+        if (!hasRoomFor(length)) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED, "no room for the message: length=" + length + " " + describeSpace());
+        }
+    }
+
+    public String describeSpace() {
+        return journal.describeSpace();
+    }
+
+    public String describeFullDisk() {
+        return "disk is full, consume or free space: " + describeSpace();
+    }
+
+    /** Grants credit to the waiting producers if there is room again. */
+    void reopen() {
+        if (!waiting.isEmpty() && !isClosed()) {
+            for (Waiter waiter : waiting) {
+                waiter.grantCredit();
+            }
+            waiting.clear();
+        }
+    }
+
+    /** Returns the number of producers waiting for credit. */
+    int waitingCount() {
+        return waiting.size();
+    }
+
+    public void forget(Waiter waiter) {
+        waiting.remove(waiter);
+    }
+}

@@ -1,0 +1,66 @@
+package io.epona.broker.destination.flow;
+
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.HeapBudget.Use;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.ErrorCode;
+import java.util.function.BooleanSupplier;
+
+/** Rejects the sends of one session for which the disk or the heap budget has no room. Event loop only. */
+public final class SendCapacityCheck {
+    private final BooleanSupplier isConsuming;
+    private final ProducerThrottle throttle;
+    private final HeapBudget heap;
+
+    /** @param isConsuming whether the session has unacknowledged deliveries */
+    public SendCapacityCheck(ProducerThrottle throttle, BooleanSupplier isConsuming) {
+        this.isConsuming = isConsuming;
+        this.throttle = throttle;
+        this.heap = throttle.heap();
+    }
+
+    /** Whether messages of this total size fit without the heap's reserve. */
+    public boolean hasRoomFor(SendMode mode, SendDestination target, int count, int length) {
+        return throttle.hasRoomFor(count, length, target.queues().size())
+                && heap.hasRoomFor(Use.STORAGE, entryBytes(mode, target, count));
+    }
+
+    /** Admits all of these messages, of this total size, or none. */
+    public void admit(SendMode mode, SendDestination target, int count, int length) throws RequestRejectedException {
+        throttle.checkRoomFor(count, length, target.queues().size());
+        long bytes = entryBytes(mode, target, count);
+        if (bytes > 0 && !tryCharge(mode, bytes)) {
+            throw heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
+        }
+    }
+
+    /** Until the commit a transacted message is one entry, however many subscriptions it is for. */
+    private static long entryBytes(SendMode mode, SendDestination target, int count) {
+        return (long) ObjectSizeEstimates.ENTRY
+                * count
+                * (mode == SendMode.TRANSACTED ? 1 : target.queues().size());
+    }
+
+    private boolean tryCharge(SendMode mode, long bytes) {
+        if (mode == SendMode.UNCONFIRMED) {
+            // A rejection would drop the message silently, so it may use the reserve until its sender awaits
+            // confirmations.
+            return heap.tryCharge(Use.DRAINING, bytes);
+        }
+        // A consumer that replies or forwards may use the reserve: it could not drain its queue otherwise.
+        return heap.tryCharge(Use.STORAGE, bytes) || isConsuming.getAsBoolean() && heap.tryCharge(Use.DRAINING, bytes);
+    }
+
+    /** Whether further messages may wait in memory behind one whose destination is full. */
+    public boolean tryChargeBlockedSend() {
+        return heap.tryCharge(Use.DRAINING, ObjectSizeEstimates.ENTRY);
+    }
+
+    /** Whether the next send might be rejected, because the heap or the destination (may be null) is nearly full. */
+    public boolean isNearLimit(SendDestination target) {
+        return target != null && target.sendGate() != null && target.sendGate().needsSynchronousSends()
+                || heap.isNear();
+    }
+}

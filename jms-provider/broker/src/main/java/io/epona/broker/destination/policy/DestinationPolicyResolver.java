@@ -1,0 +1,192 @@
+package io.epona.broker.destination.policy;
+
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.Retention;
+import io.epona.broker.settings.Tracking;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Resolves the effective policies of destinations: the configured rules that match a name, overridden by the
+ * destination's own properties.
+ */
+public final class DestinationPolicyResolver {
+    private final DestinationSettings settings;
+    private final Map<QueueName, PolicyOverride> overrides = new HashMap<>();
+    /** Dead-letter and expiry queues of the destinations that have properties; null if it must be recomputed. */
+    private Set<String> deadLetterQueues;
+
+    /** The configured retention policies; null if they must be recomputed. */
+    private List<Retention> retentions;
+
+    /** For each indexed property, how many rules and destinations declare it. */
+    private final Map<String, Integer> indexCounts = new TreeMap<>();
+
+    /** The keys of {@link #indexCounts}; null if they have changed. */
+    private List<String> indexedProperties;
+
+    /** How many rules and destinations configure delivery tracing. */
+    private int traceCount;
+
+    /** How many destinations have delivery paused. */
+    private int deliveryPausedCount;
+
+    private Consumer<QueueName> onChange = name -> {};
+
+    private record PolicyOverride(DestinationProperties properties, DeliveryPolicy policy, Tracking.Trace trace) {}
+
+    public DestinationPolicyResolver(DestinationSettings settings) {
+        this.settings = settings;
+        traceCount = (int) settings.rules().stream()
+                .filter(rule -> rule.tracking().trace() != Tracking.DEFAULT.trace())
+                .count();
+        settings.rules().forEach(rule -> countIndexed(rule.tracking(), 1));
+    }
+
+    DestinationSettings settings() {
+        return settings;
+    }
+
+    /** Sets the listener that is notified when a destination's properties are set or removed. */
+    public void onChange(Consumer<QueueName> listener) {
+        onChange = listener;
+    }
+
+    private static QueueName key(String name, boolean isTopic) {
+        return isTopic ? QueueName.ofTopic(name) : QueueName.ofQueue(name);
+    }
+
+    /** The properties set on the destination itself. */
+    public DestinationProperties properties(String name, boolean isTopic) {
+        PolicyOverride own = overrides.get(key(name, isTopic));
+        return own == null ? DestinationProperties.NONE : own.properties();
+    }
+
+    /** The destination's effective limits. */
+    public DestinationLimits limits(String name, boolean isTopic) {
+        return properties(name, isTopic).over(settings.limits(name));
+    }
+
+    /** The topics that match a pattern and have properties. */
+    public Stream<String> topicsWithProperties(NamePattern pattern) {
+        return overrides.keySet().stream()
+                .filter(QueueName::isTopic)
+                .map(QueueName::destination)
+                .filter(name -> !NamePattern.isPattern(name) && pattern.matches(name));
+    }
+
+    /** Whether any topic that matches a pattern may have limits, including topics that do not exist yet. */
+    public boolean mayHaveLimits(NamePattern pattern) {
+        return topicsWithProperties(pattern).anyMatch(name -> limits(name, true).isAny())
+                || settings.rules().stream()
+                        .anyMatch(
+                                rule -> rule.limits().isAny() && rule.pattern().overlaps(pattern.text()));
+    }
+
+    /** How long the journal retains a destination's consumed messages. */
+    public Retention retention(String name, boolean isTopic) {
+        return properties(name, isTopic).over(settings.retention(name));
+    }
+
+    /** The distinct configured retention policies. Returns the same list until one changes. */
+    public List<Retention> retentions() {
+        if (retentions == null) {
+            retentions = Stream.concat(
+                            settings.rules().stream().map(DestinationSettings.Rule::retention),
+                            overrides.keySet().stream().map(name -> retention(name.destination(), name.isTopic())))
+                    .filter(Retention::isAny)
+                    .distinct()
+                    .toList();
+        }
+        return retentions;
+    }
+
+    /** The sorted names of the indexed properties of all destinations. Returns the same list until it changes. */
+    public List<String> indexedProperties() {
+        if (indexedProperties == null) {
+            indexedProperties = List.copyOf(indexCounts.keySet());
+        }
+        return indexedProperties;
+    }
+
+    private void countIndexed(Tracking tracking, int change) {
+        int size = indexCounts.size();
+        for (String name : tracking.indexedProperties()) {
+            indexCounts.merge(name, change, (count, more) -> count + more == 0 ? null : count + more);
+        }
+        if (indexCounts.size() != size) {
+            indexedProperties = null;
+        }
+    }
+
+    /** The delivery tracing mode of a queue. A subscription uses its topic's. */
+    public Tracking.Trace trace(QueueName queue) {
+        if (traceCount == 0) {
+            return Tracking.DEFAULT.trace();
+        }
+        PolicyOverride own = overrides.get(key(queue.destination(), queue.isTopic()));
+        return own == null ? settings.tracking(queue.destination()).trace() : own.trace();
+    }
+
+    /** Whether any destination may block or reject sends. */
+    public boolean mayReject() {
+        return settings.rules().stream().anyMatch(rule -> rule.limits().isAny()) || !overrides.isEmpty();
+    }
+
+    /** Whether delivery is paused for a queue, or for a subscription's topic. */
+    public boolean isDeliveryPaused(QueueName queue) {
+        return deliveryPausedCount > 0
+                && properties(queue.destination(), queue.isTopic()).isPausedForReceivers();
+    }
+
+    public void set(String name, boolean isTopic, DestinationProperties properties) {
+        if (!retention(name, isTopic).equals(properties.over(settings.retention(name)))) {
+            retentions = null;
+        }
+        // Adding first keeps the list if the names stay the same.
+        countIndexed(properties.over(Tracking.DEFAULT), 1);
+        countIndexed(properties(name, isTopic).over(Tracking.DEFAULT), -1);
+        traceCount -= properties(name, isTopic).saysTrace() ? 1 : 0;
+        traceCount += properties.saysTrace() ? 1 : 0;
+        deliveryPausedCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
+        deliveryPausedCount += properties.isPausedForReceivers() ? 1 : 0;
+        if (properties.isEmpty()) {
+            overrides.remove(key(name, isTopic));
+        } else {
+            Tracking.Trace trace = properties.over(settings.tracking(name)).trace();
+            overrides.put(
+                    key(name, isTopic), new PolicyOverride(properties, properties.over(settings.policy(name)), trace));
+        }
+        deadLetterQueues = null;
+        onChange.accept(key(name, isTopic));
+    }
+
+    /** The delivery policy of a queue. A subscription uses its topic's. */
+    public DeliveryPolicy policy(QueueName queue) {
+        PolicyOverride own = overrides.isEmpty() ? null : overrides.get(key(queue.destination(), queue.isTopic()));
+        return own == null ? settings.policy(queue.destination()) : own.policy();
+    }
+
+    /** Whether this is a dead-letter or expiry queue of any destination. */
+    public boolean isForDeadLetters(String queue) {
+        if (deadLetterQueues == null) {
+            deadLetterQueues = new HashSet<>();
+            overrides.forEach((name, own) -> {
+                deadLetterQueues.add(own.policy().deadLetterQueueOf(name.destination()));
+                deadLetterQueues.add(own.policy().expiryQueueOf(name.destination()));
+            });
+        }
+        return deadLetterQueues.contains(queue) || settings.isForDeadLetters(queue);
+    }
+}

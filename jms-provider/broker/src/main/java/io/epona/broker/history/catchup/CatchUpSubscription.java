@@ -1,0 +1,258 @@
+package io.epona.broker.history.catchup;
+
+import io.epona.broker.history.search.MessageHistoryReader;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.SubscriptionFilter;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.effect.EncodedMessageCopier;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * A subscription that is catching up on its topic's history. It reads the journal in short event loop tasks, and
+ * receives no live messages meanwhile. When a task reaches the append position, no message can arrive before the next
+ * task, so the subscription switches to live messages without a gap.
+ */
+final class CatchUpSubscription implements ProducerThrottle.Waiter {
+    /** How many journal bytes a task reads. */
+    private static final int TASK_LENGTH = 288 * 1024;
+
+    /** The smaller amount while other clients are active, which also need CPU outside the broker. */
+    private static final int SHORT_TASK_LENGTH = 72 * 1024;
+
+    /** The pause after each task while other clients are active. */
+    private static final long YIELD_PAUSE_MS = 4;
+
+    /** The reader pauses only after reading this multiple of what others appended, so that it still catches up. */
+    private static final int CATCH_UP_FACTOR = 2;
+
+    /** Caps the arrears, because the subscription may have waited long for its client. */
+    private static final int MAX_ARREARS = 4 * 1024 * 1024;
+
+    /** Other clients count as active if they have appended to the journal within this time. */
+    private static final long OTHERS_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long DISK_PAUSE_MS = 1;
+
+    /** The retry delay when the disk or heap has no room. */
+    private static final long ROOM_PAUSE_MS = 1_000;
+
+    private final BrokerEventLoop loop;
+    private final ProducerThrottle throttle;
+    private final SentMessageRouter router;
+    private final JournalEffectWriter effects;
+    private final SubscriptionProgressStore progress;
+    private final EpochClock clock;
+    private final Journal journal;
+    private final Runnable onEnd;
+    private final MessageQueue queue;
+    private final Topic topic;
+    /** The filter that applies once the subscription has caught up. */
+    private final SubscriptionFilter admission;
+
+    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final List<Runnable> waiters = new ArrayList<>(1);
+    /** Whether messages keep their numbers, and thus their age. They do not where an age limit would evict them. */
+    private final boolean keepsNumbers;
+
+    private final boolean isReferring;
+
+    private MessageHistoryReader history;
+    private long historyEnd;
+    /** The append position at the end of the last task, which may itself have appended. */
+    private long logEnd;
+    /** When appends by other clients were last seen. */
+    private long othersNs;
+    /** How many bytes must still be read without a pause. */
+    private long arrears;
+
+    private int taskLength = TASK_LENGTH;
+    private int count;
+
+    /** @param onEnd called when the subscription has caught up or was deleted */
+    CatchUpSubscription(
+            MessageQueue queue,
+            Topic topic,
+            boolean hasAgeLimit,
+            MessageHistoryReader history,
+            BrokerEventLoop loop,
+            ProducerThrottle throttle,
+            SentMessageRouter router,
+            JournalEffectWriter effects,
+            SubscriptionProgressStore progress,
+            EpochClock clock,
+            Journal journal,
+            Runnable onEnd) {
+        this.loop = loop;
+        this.throttle = throttle;
+        this.router = router;
+        this.effects = effects;
+        this.progress = progress;
+        this.clock = clock;
+        this.journal = journal;
+        this.onEnd = onEnd;
+        this.othersNs = loop.nanoTime() - OTHERS_NS;
+        this.queue = queue;
+        this.topic = topic;
+        this.history = history;
+        history.keepPinned();
+        this.admission = topic.withhold(queue);
+        this.keepsNumbers = !hasAgeLimit && !hasLaterMessage(queue, history.number());
+        this.isReferring = keepsNumbers && !queue.isDurable();
+        this.historyEnd = isReferring ? Long.MAX_VALUE : 0;
+        this.logEnd = journal.appendPosition();
+    }
+
+    /** A catch-up that started with new message numbers continues with new ones. */
+    private static boolean hasLaterMessage(MessageQueue queue, long number) {
+        boolean[] isAny = {false};
+        queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.number(chunk.size() - 1) > number);
+        return isAny[0];
+    }
+
+    void schedule() {
+        loop.schedule(0, this::run);
+    }
+
+    @Override
+    public void grantCredit() {
+        schedule();
+    }
+
+    void afterProgress(Runnable task) {
+        waiters.add(task);
+    }
+
+    private void run() {
+        if (history == null) {
+            return;
+        }
+        if (queue.isDiscarded()) {
+            end();
+        } else if (queue.isDurable() && throttle.isDiskBusy()) {
+            loop.schedule(DISK_PAUSE_MS, this::run);
+        } else if (throttle.isDiskFull() || !throttle.hasRoomFor(2 * TASK_LENGTH) || !tryChargeHeap()) {
+            loop.schedule(ROOM_PAUSE_MS, this::run);
+        } else if (!throttle.mustWait(this)) {
+            proceed();
+        }
+    }
+
+    /** A long history must not take the heap that producers need, but a consumer that keeps up is always served. */
+    private boolean tryChargeHeap() {
+        HeapBudget heap = throttle.heap();
+        return (queue.messageCount() == 0 || !heap.isNear())
+                && heap.tryChargeBatch(HeapBudget.Use.DRAINING, TASK_LENGTH);
+    }
+
+    private void proceed() {
+        trackOtherAppends();
+        boolean isCaughtUp;
+        try {
+            boolean reachesEnd = history.extend(TASK_LENGTH);
+            history.refill(taskLength);
+            effects.deferrable(true).run(this::copySome);
+            isCaughtUp = reachesEnd && history.isAtEnd();
+        } catch (JournalFailedException e) {
+            SubscriptionProgressStore.logLoss(queue, e.getMessage());
+            isCaughtUp = !e.isDamage() && !history.skipGap();
+        }
+        if (isCaughtUp) {
+            switchToLive();
+        } else {
+            if (count > 0) {
+                notifyWaiters();
+            }
+            scheduleNext();
+        }
+    }
+
+    private void trackOtherAppends() {
+        long added = journal.appendPosition() - logEnd;
+        if (added > 0) {
+            othersNs = loop.nanoTime();
+            arrears = Math.min(MAX_ARREARS, arrears + CATCH_UP_FACTOR * added);
+        }
+    }
+
+    private void scheduleNext() {
+        logEnd = journal.appendPosition();
+        arrears = Math.max(0, arrears - taskLength);
+        // A subscription that copies messages yields to disk load instead.
+        boolean isPausing = isReferring && arrears == 0 && loop.nanoTime() - othersNs < OTHERS_NS;
+        taskLength = isPausing ? SHORT_TASK_LENGTH : TASK_LENGTH;
+        loop.schedule(isPausing ? YIELD_PAUSE_MS : 0, this::run);
+    }
+
+    /** Messages up to this number come from history, and are not marked as such in storage. */
+    long historyEnd() {
+        return historyEnd;
+    }
+
+    /** Switches the subscription to live messages. */
+    void switchToLive() {
+        historyEnd = isReferring ? router.lastNumber() : 0;
+        topic.admit(queue, admission);
+        end();
+    }
+
+    private void end() {
+        history.close();
+        onEnd.run();
+        progress.clear(SubscriptionCatchUpProgress.CAUGHT_UP, queue);
+        // Release the reader: this object stays reachable, because the subscription still queries the history's end.
+        history = null;
+        notifyWaiters();
+    }
+
+    private void notifyWaiters() {
+        List<Runnable> fed = List.copyOf(waiters);
+        waiters.clear();
+        fed.forEach(Runnable::run);
+    }
+
+    /** For a durable subscription, the copies of one task and its progress are one record group. */
+    private void copySome() {
+        count = 0;
+        if (!queue.isDurable()) {
+            copyAll();
+            return;
+        }
+        try {
+            effects.joinNext(this::copyAll);
+        } finally {
+            // Also if nothing was copied, or the journal is corrupt after the copies: the pin has advanced.
+            progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
+        }
+    }
+
+    private void copyAll() {
+        while (history.next(Long.MAX_VALUE)) {
+            store(history.message(), history.dueMs(clock.time()));
+            count++;
+        }
+    }
+
+    /**
+     * A non-durable subscription refers to messages in place instead of copying them. Those in the oldest segment are
+     * still copied, because compaction may have passed them and be about to drop the segment.
+     */
+    private void store(StoredMessage found, long dueMs) {
+        if (isReferring && history.position() >= journal.oldestEndPosition()) {
+            router.addByReference(queue, found, history.number(), history.position(), dueMs);
+        } else {
+            long number = keepsNumbers ? history.number() : router.takeNumber();
+            router.storeFromHistory(queue, rewriter.replayToOriginal(found, dueMs), number);
+        }
+    }
+}

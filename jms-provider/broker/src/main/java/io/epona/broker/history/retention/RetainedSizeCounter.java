@@ -1,0 +1,171 @@
+package io.epona.broker.history.retention;
+
+import io.epona.broker.history.search.JournalMessageScanner;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.storage.archive.HistoryArchive;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.logging.AsyncLogger;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+
+/**
+ * Measures each destination's history. Messages are noted as they are appended, and counted at the end of the duty cycle,
+ * when the retention of new destinations is known. Event loop only.
+ *
+ * <p>The log is scanned only for messages that were not noted: those since the last journaled sizes after a restart or
+ * failover, those that a destination had before it was given retention, and those of an exceptionally long duty cycle.
+ */
+final class RetainedSizeCounter {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(RetainedSizeCounter.class);
+
+    /** How many messages are noted between two steps. */
+    static final int NOTED_LIMIT = 64 * 1024;
+
+    private static final int VALUES_PER_MESSAGE = 3;
+    private static final long NOT_NOTING = Long.MAX_VALUE;
+
+    /** How long after new messages an idle broker runs a duty cycle, in which compaction sees the new sizes. */
+    private static final long WAKE_MS = 1_000;
+
+    private static final long RETRY_MS = 10_000;
+
+    private final MessageHistoryMetadata history;
+    private final MessageNumberSequence numbers;
+    private final IndexedJournal log;
+    private final Journal journal;
+    private final HistoryArchive archive;
+    private final RetentionPolicyTracker destinations;
+    private final BrokerEventLoop loop;
+
+    /** The destination, number and length of each message that was appended since the last step. */
+    private final LongArrayList noted = new LongArrayList();
+
+    /** All messages with higher numbers are in {@link #noted}. */
+    private long notedAfter = NOT_NOTING;
+
+    /** Holds no pin: compaction waits for {@link #position} instead. Null unless a scan is in progress. */
+    private JournalMessageScanner scanner;
+
+    private long scannedUpTo;
+    private boolean isWakeScheduled;
+    private boolean isPaused;
+
+    RetainedSizeCounter(
+            MessageHistoryMetadata history,
+            MessageNumberSequence numbers,
+            IndexedJournal log,
+            RetentionPolicyTracker destinations,
+            BrokerEventLoop loop) {
+        this.history = history;
+        this.numbers = numbers;
+        this.log = log;
+        this.journal = log.journal();
+        this.archive = history.archive();
+        this.destinations = destinations;
+        this.loop = loop;
+    }
+
+    /** The position before which all messages are counted. */
+    long position() {
+        return scanner == null ? journal.appendPosition() : scanner.readPosition();
+    }
+
+    /** See {@link io.epona.broker.destination.delivery.SentMessageRouter.AppendListener}. */
+    void onAppended(int destination, long number, int length) {
+        if (noted.size() == NOTED_LIMIT * VALUES_PER_MESSAGE) {
+            notedAfter = NOT_NOTING;
+        } else if (notedAfter != NOT_NOTING) {
+            noted.addLong(destination);
+            noted.addLong(number);
+            noted.addLong(length);
+        }
+    }
+
+    /**
+     * Counts the new messages, or continues the scan for earlier ones.
+     *
+     * @param length how many bytes of the log may be read
+     * @return whether another step should follow
+     */
+    boolean step(int length) {
+        if (archive.isEmpty()) {
+            scanner = null;
+        } else if (archive.countedUpTo() >= notedAfter) {
+            scanner = null;
+            countNoted();
+        } else if (!isPaused) {
+            scan(length);
+        }
+        noted.clear();
+        notedAfter = archive.isEmpty() ? NOT_NOTING : numbers.last();
+        return scanner != null && !isPaused;
+    }
+
+    private void countNoted() {
+        for (int i = 0; i < noted.size(); i += VALUES_PER_MESSAGE) {
+            RetainedDestination destination = archive.find((int) noted.getLong(i));
+            if (destination != null) {
+                destination.count(noted.getLong(i + 1), (int) noted.getLong(i + 2), journal.segmentLength());
+                wakeLater();
+            }
+        }
+        archive.setCountedUpTo(Math.max(archive.countedUpTo(), numbers.last()));
+    }
+
+    private void wakeLater() {
+        if (!isWakeScheduled) {
+            isWakeScheduled = true;
+            loop.schedule(WAKE_MS, () -> {
+                isWakeScheduled = false;
+                loop.requestCycle();
+            });
+        }
+    }
+
+    private void scan(int length) {
+        // Compaction may drop the start of a large transaction that is counted, while the scan is still in it.
+        boolean isDropped = scanner != null && (position() < journal.oldestPosition() || scanner.isLost());
+        if (scanner == null || isDropped || scannedUpTo != archive.countedUpTo()) {
+            scannedUpTo = archive.countedUpTo();
+            scanner = JournalMessageScanner.ofAllAppended(log, history, scannedUpTo);
+        }
+        boolean isComplete = false;
+        try {
+            boolean reachesEnd = scanner.extend(length);
+            scanner.refill(length);
+            while (scanner.next(Long.MAX_VALUE)) {
+                RetainedDestination destination = destinations.destinationOf(scanner.message(), scanner.found());
+                if (destination != null) {
+                    destination.count(scanner.found(), scanner.message().length(), journal.segmentLength());
+                    wakeLater();
+                }
+            }
+            isComplete = reachesEnd && scanner.isAtEnd();
+            scannedUpTo = Math.max(scannedUpTo, isComplete ? numbers.last() : scanner.number());
+        } catch (JournalFailedException e) {
+            // The scan has reported and skipped any damage.
+            if (!e.isDamage()) {
+                pause(e);
+            }
+        } finally {
+            scanner.close();
+        }
+        archive.setCountedUpTo(scannedUpTo);
+        scanner = isComplete ? null : scanner;
+    }
+
+    /** A segment that cannot be read may become readable again, and must not be dropped uncounted. */
+    private void pause(JournalFailedException e) {
+        LOGGER.error("retained messages cannot be counted, the log will grow: cause={}", e.getMessage());
+        isPaused = true;
+        loop.schedule(RETRY_MS, () -> {
+            isPaused = false;
+            scanner = null;
+            loop.requestCycle();
+        });
+    }
+}

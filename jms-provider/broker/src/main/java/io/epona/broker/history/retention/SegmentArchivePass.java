@@ -1,0 +1,156 @@
+package io.epona.broker.history.retention;
+
+import io.epona.broker.history.search.JournalMessageScanner;
+import io.epona.broker.storage.archive.HistoryArchive;
+import io.epona.broker.storage.archive.HistoryRun;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.effect.HistoryRunEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.logging.AsyncLogger;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Saves what one segment holds of the retained history, in short steps: copies its runs to the end of the log, and packs
+ * its original messages into new ones. Every run is complete in itself, so after a crash the next pass continues after
+ * each destination's last one. Event loop only.
+ */
+final class SegmentArchivePass {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentArchivePass.class);
+
+    /** When so many messages wait for their runs to fill, all runs are written. */
+    private static final int PENDING_LIMIT = 256 * 1024;
+
+    private final Journal journal;
+    private final HistoryArchive archive;
+    private final RetentionPolicyTracker destinations;
+    private final HistoryRunWriter writer;
+    private final long segmentEnd;
+    private final long last;
+    private final Map<RetainedDestination, PendingRun> pending = new LinkedHashMap<>();
+
+    /** Null if nothing is left to scan. Holds no pin between steps, which would stop the compaction that it serves. */
+    private JournalMessageScanner scanner;
+
+    private int pendingCount;
+    private boolean isFlushing;
+
+    /** The messages for a destination's next run, as pairs of number and position. */
+    private static final class PendingRun {
+        private final LongArrayList messages = new LongArrayList();
+        private long length;
+    }
+
+    /** @param last the messages up to this number cannot be read from the log once the oldest segment is dropped */
+    SegmentArchivePass(
+            MessageHistoryMetadata history,
+            JournalEffectWriter effects,
+            IndexedJournal log,
+            RetentionPolicyTracker destinations,
+            long last) {
+        this.journal = log.journal();
+        this.archive = history.archive();
+        this.destinations = destinations;
+        this.writer = new HistoryRunWriter(history, effects, journal);
+        this.segmentEnd = journal.oldestEndPosition();
+        this.last = last;
+        long first = Long.MAX_VALUE;
+        for (RetainedDestination each : archive.all()) {
+            first = Math.min(first, each.sizes().firstAfter(each.archivedUpTo()));
+        }
+        if (first <= last) {
+            scanner = JournalMessageScanner.ofAllAppended(log, history, first - 1);
+            scanner.close();
+        }
+    }
+
+    long segmentEnd() {
+        return segmentEnd;
+    }
+
+    long last() {
+        return last;
+    }
+
+    /**
+     * Performs one step.
+     *
+     * @param scanLength how many bytes of the log may be scanned
+     * @return whether the pass is complete
+     */
+    boolean step(long appendLimit, long copiedLength, int scanLength) {
+        writer.setCopiedLength(copiedLength);
+        while (journal.appendPosition() < appendLimit) {
+            Iterator<HistoryRun> runs = archive.runsBefore(segmentEnd).iterator();
+            if (runs.hasNext()) {
+                writer.relocate(runs.next());
+            } else if (!pending.isEmpty() && (isFlushing || scanner == null)) {
+                write(pending.keySet().iterator().next());
+            } else if (scanner == null) {
+                return true;
+            } else if (!scan(appendLimit, scanLength)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** @return whether the scan is at its end */
+    private boolean scan(long appendLimit, int length) {
+        isFlushing = false;
+        try {
+            scanner.refill(length);
+            while (!isFlushing && journal.appendPosition() < appendLimit && nextMessage()) {
+                RetainedDestination destination = destinations.destinationOf(scanner.message(), scanner.found());
+                if (destination != null && scanner.found() > destination.archivedUpTo()) {
+                    add(
+                            destination,
+                            scanner.found(),
+                            scanner.position(),
+                            scanner.message().length());
+                }
+            }
+        } finally {
+            scanner.close();
+        }
+        scanner = scanner.isAtEnd() ? null : scanner;
+        return scanner == null;
+    }
+
+    private boolean nextMessage() {
+        try {
+            return scanner.next(last);
+        } catch (JournalFailedException e) {
+            if (!e.isDamage()) {
+                throw e;
+            }
+            LOGGER.error("a damaged record is left out of the retained history: cause={}", e.getMessage());
+            return false;
+        }
+    }
+
+    private void add(RetainedDestination destination, long number, long position, int messageLength) {
+        int length = messageLength + HistoryRunEncoder.MESSAGE_OVERHEAD;
+        PendingRun run = pending.get(destination);
+        if (run != null && run.length + length > writer.runLength()) {
+            write(destination);
+        }
+        run = pending.computeIfAbsent(destination, key -> new PendingRun());
+        run.messages.addLong(number);
+        run.messages.addLong(position);
+        run.length += length;
+        isFlushing = ++pendingCount >= PENDING_LIMIT;
+    }
+
+    private void write(RetainedDestination destination) {
+        PendingRun run = pending.remove(destination);
+        pendingCount -= run.messages.size() / 2;
+        writer.append(destination, run.messages);
+    }
+}

@@ -1,0 +1,398 @@
+package io.epona.broker.message.queue;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The consumers of one queue that can accept a message, in round-robin order, and the dispatch of messages to them.
+ * Applies consumer priorities, exclusive consumers, selectors and message groups.
+ */
+final class ConsumerDispatcher {
+    /** Delay for a corrupt message. It is quarantined long before this elapses, unless the disk is full. */
+    private static final long DAMAGED_DELAY_MS = 1_000;
+
+    private final QueuePriorityLane[] lanes;
+    private final Runnable onWork;
+    /** The single waiting consumer; null if there is none, or once {@link #waiting} exists. */
+    private QueueConsumer onlyConsumer;
+    /** Null until two consumers wait: there may be very many queues, and most have one consumer. */
+    private ArrayDeque<QueueConsumer> waiting;
+
+    private final List<QueueConsumer> selectiveConsumers = new ArrayList<>(0);
+
+    /** The first consumer skipped in this turn because the scan budget was spent. The next turn starts with it. */
+    private QueueConsumer firstSkipped;
+    /** Null if no message of the queue has ever had a group. */
+    private MessageGroupAssignments groups;
+    /** Whether any consumer has had a priority other than 0. */
+    private boolean hasPriorities;
+
+    private final List<QueueConsumer> attached = new ArrayList<>(0);
+    private boolean isExclusive;
+    /** The active consumer of an exclusive queue, or null if there is none. */
+    private QueueConsumer exclusiveConsumer;
+
+    private int lockedCount;
+
+    /**
+     * @param lanes the queue's own array, to which the queue adds lanes
+     * @param onWork runs when a consumer may have become eligible for dispatch
+     */
+    ConsumerDispatcher(QueuePriorityLane[] lanes, Runnable onWork) {
+        this.lanes = lanes;
+        this.onWork = onWork;
+    }
+
+    void setGroups(MessageGroupAssignments newGroups) {
+        groups = newGroups;
+    }
+
+    MessageGroupAssignments groups() {
+        return groups;
+    }
+
+    void enablePriorities() {
+        hasPriorities = true;
+    }
+
+    boolean isEmpty() {
+        return first() == null;
+    }
+
+    private boolean hasSeveralWaiting() {
+        return waiting != null && waiting.size() > 1;
+    }
+
+    private void addLast(QueueConsumer consumer) {
+        if (waiting == null && onlyConsumer == null) {
+            onlyConsumer = consumer;
+            return;
+        } else if (waiting == null) {
+            waiting = new ArrayDeque<>();
+            waiting.add(onlyConsumer);
+            onlyConsumer = null;
+        }
+        waiting.addLast(consumer);
+    }
+
+    private QueueConsumer pollFirst() {
+        if (waiting != null) {
+            return waiting.pollFirst();
+        }
+        QueueConsumer polled = onlyConsumer;
+        onlyConsumer = null;
+        return polled;
+    }
+
+    void attach(QueueConsumer consumer) {
+        consumer.setAttached(true);
+        attached.add(consumer);
+        if (consumer.isSelective()) {
+            selectiveConsumers.add(consumer);
+        }
+        if (groups != null) {
+            groups.attach(consumer);
+        }
+        chooseExclusiveConsumer();
+    }
+
+    /** Removes the consumer at once, not in the next turn: an idle queue would otherwise keep it reachable. */
+    void detach(QueueConsumer consumer) {
+        consumer.setAttached(false);
+        attached.remove(consumer);
+        exclusiveConsumer = exclusiveConsumer == consumer ? null : exclusiveConsumer;
+        selectiveConsumers.remove(consumer);
+        if (consumer.isInLine()) {
+            consumer.setInLine(false);
+            if (waiting == null) {
+                onlyConsumer = null;
+            } else {
+                waiting.remove(consumer);
+            }
+        }
+        if (groups != null) {
+            groups.detach(consumer);
+            if (attached.size() == 1) {
+                // It need not settle its messages any more before it gets the next ones of their groups.
+                groups.offerOwnGroups(attached.get(0));
+            }
+        }
+        chooseExclusiveConsumer();
+    }
+
+    /** Enqueues a consumer. Returns false if it cannot accept a message or is already enqueued. */
+    boolean add(QueueConsumer consumer) {
+        if (consumer.isInLine() || !isEligible(consumer)) {
+            return false;
+        }
+        consumer.setInLine(true);
+        enqueue(consumer);
+        return true;
+    }
+
+    private boolean isEligible(QueueConsumer consumer) {
+        return consumer.canAccept() && !isStandby(consumer);
+    }
+
+    boolean isStandby(QueueConsumer consumer) {
+        return isExclusive && consumer != exclusiveConsumer;
+    }
+
+    /** Whether groups can move between consumers. If not, holding a group back would only reorder the messages. */
+    boolean hasCompetingConsumers() {
+        return !isExclusive && attached.size() > 1;
+    }
+
+    void setExclusive(boolean isNowExclusive) {
+        if (isNowExclusive != isExclusive) {
+            isExclusive = isNowExclusive;
+            exclusiveConsumer = null;
+            chooseExclusiveConsumer();
+            attached.forEach(this::add);
+            onWork.run();
+        }
+    }
+
+    /** Chooses the next exclusive consumer: the highest priority, and among equals the first attached. */
+    private void chooseExclusiveConsumer() {
+        if (!isExclusive || exclusiveConsumer != null || lockedCount > 0) {
+            return;
+        }
+        for (QueueConsumer each : attached) {
+            exclusiveConsumer = exclusiveConsumer == null || each.priority() > exclusiveConsumer.priority()
+                    ? each
+                    : exclusiveConsumer;
+        }
+        if (exclusiveConsumer != null && add(exclusiveConsumer)) {
+            onWork.run();
+        }
+    }
+
+    /** The consumer whose turn is next, or null if none is waiting. */
+    QueueConsumer first() {
+        return waiting == null ? onlyConsumer : waiting.peekFirst();
+    }
+
+    int lockedCount() {
+        return lockedCount;
+    }
+
+    void onLocked() {
+        lockedCount++;
+    }
+
+    /** Called when a resuming consumer reclaims a message. */
+    void onHeld(QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        // The exclusive consumer from before a restart regains the queue, even if others resumed earlier.
+        exclusiveConsumer = isExclusive ? consumer : null;
+        if (groups != null) {
+            groups.onHeld(consumer, chunk, index);
+        }
+    }
+
+    /** Called when a message is no longer in flight. */
+    void onReleased() {
+        lockedCount--;
+        if (isExclusive) {
+            chooseExclusiveConsumer();
+        }
+    }
+
+    /** Enqueues a consumer after all consumers of equal or higher priority. */
+    private void enqueue(QueueConsumer consumer) {
+        ArrayDeque<QueueConsumer> lower = null;
+        while (hasPriorities && !isEmpty() && last().priority() < consumer.priority()) {
+            lower = lower == null ? new ArrayDeque<>() : lower;
+            lower.addFirst(waiting == null ? pollFirst() : waiting.pollLast());
+        }
+        addLast(consumer);
+        if (lower != null) {
+            lower.forEach(this::addLast);
+        }
+    }
+
+    private QueueConsumer last() {
+        return waiting == null ? onlyConsumer : waiting.peekLast();
+    }
+
+    /** Called when a message becomes ready again. */
+    void onReturned(QueueEntryChunk chunk, int index) {
+        for (QueueConsumer consumer : selectiveConsumers) {
+            consumer.cursor().onReturned(chunk, index);
+        }
+    }
+
+    boolean hasSelective() {
+        return !selectiveConsumers.isEmpty();
+    }
+
+    /** Has selective consumers revisit the messages they skipped in a group. Returns whether there are any. */
+    boolean offerSkipped(long key) {
+        boolean isOffered = false;
+        for (QueueConsumer consumer : selectiveConsumers) {
+            isOffered |= consumer.cursor().offerSkipped(key);
+        }
+        return isOffered;
+    }
+
+    /** Delivers messages until no consumer can accept more or the turn's limit is reached. */
+    DispatchStopReason dispatch(QueueDispatchTurn turn) {
+        firstSkipped = null;
+        if (groups != null) {
+            groups.beginTurn();
+        }
+        DispatchStopReason result = dispatchAll(turn);
+        if (firstSkipped != null && firstSkipped.isInLine()) {
+            while (first() != firstSkipped) {
+                rotate();
+            }
+        }
+        firstSkipped = null;
+        sortByPriority();
+        return groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
+    }
+
+    /** Restores priority order after consumers that found no matching message were rotated to the back. */
+    private void sortByPriority() {
+        if (hasPriorities) {
+            List<QueueConsumer> inOrder = new ArrayList<>();
+            while (!isEmpty()) {
+                inOrder.add(pollFirst());
+            }
+            inOrder.sort(Comparator.comparingInt(QueueConsumer::priority).reversed());
+            inOrder.forEach(this::addLast);
+        }
+    }
+
+    private DispatchStopReason dispatchAll(QueueDispatchTurn turn) {
+        int fruitlessCount = 0;
+        while (!turn.isOver()) {
+            QueueConsumer consumer = nextEligible();
+            if (consumer == null) {
+                return DispatchStopReason.DONE;
+            } else if (fruitlessCount >= (hasSeveralWaiting() ? waiting.size() : 1)) {
+                return turn.result();
+            } else if (dispatch(turn, consumer)) {
+                if (fruitlessCount > 0) {
+                    sortByPriority();
+                }
+                fruitlessCount = 0;
+            } else if (selectiveConsumers.isEmpty() && (groups == null || !groups.hasOffers())) {
+                return turn.isOver() ? DispatchStopReason.LIMIT : turn.result();
+            } else {
+                fruitlessCount++;
+                rotate();
+            }
+        }
+        return DispatchStopReason.LIMIT;
+    }
+
+    private void rotate() {
+        if (hasSeveralWaiting()) {
+            addLast(pollFirst());
+        }
+    }
+
+    /** Delivers the consumer's next eligible message, and returns whether there was one. */
+    private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer) {
+        if (consumer.isSelective() && turn.budget().isSpent()) {
+            turn.noteUnfinished();
+            firstSkipped = firstSkipped == null ? consumer : firstSkipped;
+            return false;
+        } else if (consumer.isSelective()) {
+            SelectorQueueCursor cursor = consumer.cursor();
+            return cursor.find(turn) && dispatch(turn, consumer, cursor.foundChunk(), cursor.foundIndex());
+        } else if (groups != null) {
+            return dispatchGrouped(turn, consumer);
+        }
+        while (!turn.isOver() && !turn.isExhausted()) {
+            QueuePriorityLane lane = laneWithReady(turn);
+            if (lane == null) {
+                turn.noteExhausted();
+            } else if (!turn.dropIfExpired(lane.foundChunk(), lane.foundIndex())) {
+                return dispatch(turn, consumer, lane.foundChunk(), lane.foundIndex());
+            }
+        }
+        return false;
+    }
+
+    /** Dispatch with message groups: the next message may have to go to another consumer, or be skipped. */
+    private boolean dispatchGrouped(QueueDispatchTurn turn, QueueConsumer consumer) {
+        while (!turn.isOver()) {
+            boolean hasOwn = groups.findOwn(turn, consumer);
+            QueuePriorityLane lane = turn.isExhausted() ? null : laneWithReady(turn);
+            if (lane == null) {
+                turn.noteExhausted();
+            }
+            QueueEntryChunk chunk = lane == null ? null : lane.foundChunk();
+            int index = lane == null ? 0 : lane.foundIndex();
+            boolean isOwn = hasOwn && groups.isOwnNext(lane, chunk, index);
+            if (isOwn) {
+                chunk = groups.ownChunk();
+                index = groups.ownIndex();
+            } else if (lane == null) {
+                return false;
+            }
+            if (turn.dropIfExpired(chunk, index)) {
+                continue;
+            }
+            QueueConsumer taker = isOwn ? consumer : groups.pickConsumer(chunk, index, consumer);
+            if (taker != null) {
+                return dispatch(turn, taker, chunk, index);
+            } else if (turn.budget().isSpent()) {
+                turn.noteUnfinished();
+                return false;
+            }
+            turn.budget().chargeEntry();
+            groups.skip(chunk, index);
+        }
+        return false;
+    }
+
+    private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        if (!consumer.admits(chunk, index)) {
+            return true;
+        }
+        turn.use();
+        if (turn.isDamaged(chunk, index)) {
+            MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
+            return true;
+        }
+        if (groups != null) {
+            groups.assign(consumer, chunk, index);
+        }
+        consumer.queue().lock(chunk, index);
+        if (hasSeveralWaiting() && (groups == null || consumer == first())) {
+            enqueue(pollFirst());
+        }
+        consumer.deliver(chunk, index, turn.nowMs());
+        return true;
+    }
+
+    /** Returns the first consumer that can accept a message, and dequeues those before it that cannot. */
+    private QueueConsumer nextEligible() {
+        while (!isEmpty()) {
+            QueueConsumer consumer = first();
+            if (isEligible(consumer)) {
+                return consumer;
+            }
+            pollFirst();
+            consumer.setInLine(false);
+        }
+        return null;
+    }
+
+    private QueuePriorityLane laneWithReady(QueueDispatchTurn turn) {
+        for (int priority = lanes.length - 1; priority >= 0; priority--) {
+            QueuePriorityLane lane = lanes[priority];
+            if (lane != null && lane.findReady(turn.visibility())) {
+                return lane;
+            } else if (lane != null && lane.isHidden()) {
+                turn.noteHidden();
+            }
+        }
+        return null;
+    }
+}

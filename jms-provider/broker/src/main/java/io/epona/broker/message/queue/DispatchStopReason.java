@@ -1,0 +1,11 @@
+package io.epona.broker.message.queue;
+
+/** The reason why a dispatch turn ended. */
+public enum DispatchStopReason {
+    /** There is no message to deliver, or no consumer can accept one. */
+    DONE,
+    /** The next message is not durable yet. */
+    NOT_DURABLE,
+    /** The turn's limit was reached. */
+    LIMIT
+}

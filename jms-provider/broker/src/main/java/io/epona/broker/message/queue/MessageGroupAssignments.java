@@ -1,0 +1,437 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.collections.LongRowHashTable;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Assigns the message groups of one queue to consumers. A group belongs to one consumer while that consumer has
+ * messages of it in flight. It is blocked while one of its messages awaits redelivery, or the completion of the XA
+ * branch that consumed it. Messages that cannot be delivered for these reasons are skipped, and revisited when the
+ * group is free or its owner can accept more.
+ *
+ * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
+ * is room, so that a group usually returns to its previous consumer.
+ */
+final class MessageGroupAssignments implements MessageGroupEntryListener {
+    private static final int WIDTH = 3;
+    /** Column: the owner's number in the high half, {@link #assignedEpoch} in the low half. */
+    private static final int OWNER = 1;
+    /** Column: the count of in-flight messages in the high half, of blocking messages in the low half. */
+    private static final int COUNTS = 2;
+
+    private static final long ONE_IN_FLIGHT = 1L << Integer.SIZE;
+    private static final long ONE_WAITING = 1;
+
+    /** The table keeps this capacity even if no group is active. */
+    private static final int SPARE_CAPACITY = 4096;
+
+    private static final int NOBODY = 0;
+    /** The next message starts the group again, whichever consumer receives it. */
+    private static final int CLOSED = 0;
+
+    private final QueuePriorityLane[] lanes;
+    private final ConsumerDispatcher line;
+    private final Runnable onWork;
+    private final LongRowHashTable table = new LongRowHashTable(WIDTH);
+    /** Open consumers that have received grouped messages, by their owner numbers. */
+    private final Int2ObjectHashMap<QueueConsumer> owners = new Int2ObjectHashMap<>();
+    /** Closed consumers whose sessions still have to settle their messages. */
+    private final List<QueueConsumer> closedOwners = new ArrayList<>(0);
+
+    private int lastOwner = NOBODY;
+    /** Incremented whenever a consumer attaches. Groups assigned in an earlier epoch are rebalanced. */
+    private int epoch = 1;
+
+    private int activeCount;
+    private int offerCount;
+    private boolean hasNewWork;
+
+    private QueueEntryChunk ownChunk;
+    private int ownIndex;
+
+    private MessageGroupAssignments(QueuePriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
+        this.lanes = lanes;
+        this.line = line;
+        this.onWork = onWork;
+    }
+
+    /** Enables message groups for these lanes. */
+    static MessageGroupAssignments enable(QueuePriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
+        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, line, onWork);
+        line.setGroups(groups);
+        for (QueuePriorityLane lane : lanes) {
+            if (lane != null) {
+                lane.setGroups(groups);
+            }
+        }
+        return groups;
+    }
+
+    /** Heap size of the rows that are kept even if no group is active. */
+    long spareBytes() {
+        return (long) Math.min(table.capacity(), 2 * SPARE_CAPACITY) * WIDTH * Long.BYTES;
+    }
+
+    private int owner(int row) {
+        return (int) (table.get(row, OWNER) >>> Integer.SIZE);
+    }
+
+    /** The epoch in which the group was assigned, negated if messages were requeued since; or {@link #CLOSED}. */
+    private int assignedEpoch(int row) {
+        return (int) table.get(row, OWNER);
+    }
+
+    private void setOwner(int row, int owner, int since) {
+        table.set(row, OWNER, (long) owner << Integer.SIZE | since & 0xFFFFFFFFL);
+    }
+
+    private int findOrAdd(long key) {
+        int row = table.find(key);
+        if (row != LongRowHashTable.NOT_FOUND) {
+            return row;
+        }
+        if (table.isFull()) {
+            boolean hasRoom = table.capacity() < SPARE_CAPACITY;
+            table.rebuild(hasRoom ? 0 : SPARE_CAPACITY, each -> hasRoom || table.get(each, COUNTS) != 0);
+        }
+        return table.add(key);
+    }
+
+    private int numberOf(QueueConsumer consumer) {
+        if (consumer.groupOwner() == NOBODY) {
+            consumer.setGroupOwner(++lastOwner);
+            owners.put(lastOwner, consumer);
+        }
+        return consumer.groupOwner();
+    }
+
+    /**
+     * Picks the consumer for a message that no cursor has skipped, or null if it cannot be delivered now.
+     *
+     * @param next the consumer whose turn it is
+     */
+    QueueConsumer pickConsumer(QueueEntryChunk chunk, int index, QueueConsumer next) {
+        long key = MessageGroupKey.key(chunk.group(index));
+        if (key == MessageGroupKey.NONE) {
+            return next;
+        }
+        long first = chunk.lane().firstSkipped(key);
+        int row = table.find(key);
+        if (first != 0 && first < chunk.number(index)) {
+            return null;
+        } else if (row == LongRowHashTable.NOT_FOUND) {
+            return next;
+        }
+        QueueConsumer owner = owners.get(owner(row));
+        boolean isReady = owner != null && !owner.isSelective() && owner.canAccept() && !line.isStandby(owner);
+        if (table.get(row, COUNTS) == 0) {
+            boolean isStill = isReady && Math.abs(assignedEpoch(row)) == epoch && owner.priority() >= next.priority();
+            return isStill ? owner : next;
+        }
+        return isReady && mayContinue(row, owner) ? owner : null;
+    }
+
+    /** Whether a selective consumer may receive a message of this group. */
+    boolean admits(QueueConsumer consumer, long key) {
+        int row = table.find(key);
+        return row == LongRowHashTable.NOT_FOUND || table.get(row, COUNTS) == 0 || mayContinue(row, consumer);
+    }
+
+    /**
+     * Whether a consumer may receive more of an active group. If a competing consumer has attached since the group was
+     * assigned, the owner must first settle its messages so that the group can move, unless its transaction needs more
+     * messages before it can commit.
+     */
+    private boolean mayContinue(int row, QueueConsumer consumer) {
+        boolean isIts = (int) table.get(row, COUNTS) == 0
+                && owner(row) == consumer.groupOwner()
+                && owner(row) != NOBODY
+                && !consumer.takesGroupsSingly();
+        boolean isCurrent = assignedEpoch(row) == CLOSED || Math.abs(assignedEpoch(row)) == epoch;
+        return isIts && (isCurrent || !consumer.maySettleFirst() || !line.hasCompetingConsumers());
+    }
+
+    /** Assigns a message's group to the consumer that is about to receive it. The message is locked next. */
+    void assign(QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        long group = chunk.group(index);
+        if (group == MessageGroupKey.NONE) {
+            return;
+        }
+        long key = MessageGroupKey.key(group);
+        int row = findOrAdd(key);
+        int number = numberOf(consumer);
+        boolean isFree = table.get(row, COUNTS) == 0 || assignedEpoch(row) == CLOSED;
+        boolean isFirst = owner(row) != number || assignedEpoch(row) <= 0;
+        int since = isFree ? epoch : Math.abs(assignedEpoch(row));
+        setOwner(row, number, MessageGroupKey.isClosing(group) ? CLOSED : since);
+        chunk.setGroup(index, MessageGroupKey.withFirst(group, isFirst));
+        chunk.lane().removeSkipped(key, chunk.number(index));
+    }
+
+    /** Whether the message's group is active and not owned by this consumer. */
+    boolean isElsewhere(QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        int row = table.find(MessageGroupKey.key(chunk.group(index)));
+        return row != LongRowHashTable.NOT_FOUND
+                && table.get(row, COUNTS) != 0
+                && (owner(row) == NOBODY || owner(row) != consumer.groupOwner());
+    }
+
+    /** Called when a message has just been locked for a resuming client that holds it. */
+    void onHeld(QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        long key = MessageGroupKey.key(chunk.group(index));
+        if (key != MessageGroupKey.NONE) {
+            int row = findOrAdd(key);
+            boolean isAlone = table.get(row, COUNTS) / ONE_IN_FLIGHT == 1;
+            // Two consumers may claim a group: one has acknowledged its messages, and the other has the next ones.
+            // Neither receives more until that is resolved.
+            int number = numberOf(consumer);
+            setOwner(row, isAlone || owner(row) == number ? number : NOBODY, epoch);
+        }
+    }
+
+    private static long load(QueueEntryChunk chunk, int index) {
+        return switch (chunk.state(index)) {
+            case LOCKED -> MessageGroupKey.isHeld(chunk.group(index)) ? ONE_WAITING : ONE_IN_FLIGHT;
+            case DELAYED -> chunk.isAwaitingRedelivery(index) ? ONE_WAITING : 0;
+            case READY, GONE -> 0;
+        };
+    }
+
+    @Override
+    public void leave(QueueEntryChunk chunk, int index) {
+        long group = chunk.group(index);
+        long load = group == MessageGroupKey.NONE ? 0 : load(chunk, index);
+        if (load != 0) {
+            int row = table.find(MessageGroupKey.key(group));
+            long counts = table.get(row, COUNTS) - load;
+            table.set(row, COUNTS, counts);
+            activeCount -= counts == 0 ? 1 : 0;
+            chunk.setGroup(index, MessageGroupKey.withHeld(group, false));
+        }
+    }
+
+    @Override
+    public void enter(QueueEntryChunk chunk, int index) {
+        long key = MessageGroupKey.key(chunk.group(index));
+        if (key == MessageGroupKey.NONE) {
+            return;
+        }
+        long load = load(chunk, index);
+        int row = load == 0 ? table.find(key) : findOrAdd(key);
+        long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
+        if (load != 0) {
+            activeCount += counts == 0 ? 1 : 0;
+            table.set(row, COUNTS, counts + load);
+        } else if (row != LongRowHashTable.NOT_FOUND && counts == 0 && chunk.state(index) == QueueEntryState.READY) {
+            setOwner(row, owner(row), -Math.abs(assignedEpoch(row)));
+        }
+        if (offer(key) && chunk.state(index) != QueueEntryState.LOCKED) {
+            hasNewWork = true;
+            onWork.run();
+        }
+        if (activeCount == 0) {
+            closedOwners.clear();
+        }
+        if (table.capacity() > 2 * SPARE_CAPACITY && activeCount < table.capacity() / 8) {
+            table.rebuild(SPARE_CAPACITY, each -> table.get(each, COUNTS) != 0);
+        }
+    }
+
+    /** Blocks the group until the XA branch completes. */
+    @Override
+    public void hold(QueueEntryChunk chunk, int index) {
+        if (chunk.group(index) != MessageGroupKey.NONE) {
+            leave(chunk, index);
+            chunk.setGroup(index, MessageGroupKey.withHeld(chunk.group(index), true));
+            enter(chunk, index);
+            QueueConsumer owner = ownerOfLocked(chunk, index);
+            if (owner != null) {
+                owner.setInResumedBranch(false);
+            }
+        }
+    }
+
+    /** The open consumer that owns the group of a locked message, or null. */
+    private QueueConsumer ownerOfLocked(QueueEntryChunk chunk, int index) {
+        return owners.get(owner(table.find(MessageGroupKey.key(chunk.group(index)))));
+    }
+
+    /** The same branch may continue with the group even if another consumer waits: it cannot complete otherwise. */
+    @Override
+    public void resume(QueueEntryChunk chunk, int index, Object session) {
+        QueueConsumer owner = chunk.group(index) == MessageGroupKey.NONE ? null : ownerOfLocked(chunk, index);
+        if (owner != null && owner.session() == session) {
+            owner.setInResumedBranch(true);
+            leave(chunk, index);
+            enter(chunk, index);
+            onWork.run();
+        }
+    }
+
+    /** Counts a recovered entry. */
+    void restore(QueueEntryChunk chunk, int index) {
+        if (chunk.group(index) != MessageGroupKey.NONE && load(chunk, index) != 0) {
+            enter(chunk, index);
+        }
+    }
+
+    /** Offers a group's skipped messages to the consumers that may now receive them. Returns whether there are any. */
+    private boolean offer(long key) {
+        int row = table.find(key);
+        long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
+        boolean isOffered = false;
+        if (counts == 0) {
+            for (QueuePriorityLane lane : lanes) {
+                isOffered |= lane != null && lane.offerSkipped(key);
+            }
+            return line.offerSkipped(key) || isOffered;
+        }
+        QueueConsumer owner = (int) counts == 0 ? owners.get(owner(row)) : null;
+        if (owner == null) {
+            return false;
+        } else if (owner.isSelective()) {
+            return owner.cursor().offerSkipped(key);
+        }
+        for (int priority = 0; priority < lanes.length; priority++) {
+            long number = lanes[priority] == null ? 0 : lanes[priority].firstSkipped(key);
+            if (number != 0) {
+                isOffered = true;
+                offerCount += owner.offer(priority, number) ? 1 : 0;
+            }
+        }
+        return isOffered;
+    }
+
+    /** Skips a message that cannot be delivered now, and moves its lane's cursor past it. */
+    void skip(QueueEntryChunk chunk, int index) {
+        chunk.lane().skip(chunk, index);
+        offer(MessageGroupKey.key(chunk.group(index)));
+    }
+
+    /** Whether any consumer has been offered a skipped message of a group that it owns. */
+    boolean hasOffers() {
+        return offerCount > 0;
+    }
+
+    /** Finds a skipped message of the consumer's groups; {@link #ownChunk} and {@link #ownIndex} then identify it. */
+    boolean findOwn(QueueDispatchTurn turn, QueueConsumer consumer) {
+        while (consumer.firstOffer() != 0) {
+            long number = consumer.firstOffer();
+            QueuePriorityLane lane = laneOf(number);
+            if (lane != null) {
+                ownChunk = lane.foundChunk();
+                ownIndex = lane.foundIndex();
+                long key = MessageGroupKey.key(ownChunk.group(ownIndex));
+                if (turn.hides(ownChunk, ownIndex)) {
+                    turn.noteHidden();
+                    return false;
+                } else if (lane.firstSkipped(key) == number && admits(consumer, key)) {
+                    return true;
+                }
+            }
+            // The message is offered again after the next change.
+            consumer.dropOffer();
+            offerCount--;
+        }
+        return false;
+    }
+
+    private QueuePriorityLane laneOf(long number) {
+        for (QueuePriorityLane lane : lanes) {
+            if (lane != null && lane.isReady(number) && lane.find(number)) {
+                return lane;
+            }
+        }
+        return null;
+    }
+
+    QueueEntryChunk ownChunk() {
+        return ownChunk;
+    }
+
+    int ownIndex() {
+        return ownIndex;
+    }
+
+    /** Whether the message from {@link #findOwn} precedes the one that a lane found. The lane is null if none did. */
+    boolean isOwnNext(QueuePriorityLane lane, QueueEntryChunk chunk, int index) {
+        if (lane != ownChunk.lane() && ownChunk.lane().hasReturnedBefore(ownChunk.number(ownIndex))) {
+            // An earlier message of the group may have been requeued behind one that is not durable yet.
+            return false;
+        } else if (lane == null || lane == ownChunk.lane()) {
+            return lane == null || ownChunk.number(ownIndex) <= chunk.number(index);
+        }
+        for (int priority = lanes.length - 1; lanes[priority] != lane; priority--) {
+            if (lanes[priority] == ownChunk.lane()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void beginTurn() {
+        hasNewWork = false;
+    }
+
+    /** Whether a message has become deliverable since the turn began, so that the turn may have missed it. */
+    boolean hasNewWork() {
+        return hasNewWork;
+    }
+
+    /** A new consumer inherits the groups of closed consumers of its session, because they share one transaction. */
+    void attach(QueueConsumer consumer) {
+        epoch++;
+        closedOwners.removeIf(former -> former.inFlightCount() == 0);
+        for (QueueConsumer former : closedOwners) {
+            if (former.session() == consumer.session()) {
+                former.forEachInFlight((chunk, index) -> inherit(former, consumer, chunk.group(index)));
+            }
+        }
+    }
+
+    private void inherit(QueueConsumer former, QueueConsumer heir, long group) {
+        long key = MessageGroupKey.key(group);
+        int row = key == MessageGroupKey.NONE ? LongRowHashTable.NOT_FOUND : table.find(key);
+        if (row != LongRowHashTable.NOT_FOUND && owner(row) == former.groupOwner()) {
+            setOwner(row, numberOf(heir), epoch);
+            offer(key);
+        }
+    }
+
+    void detach(QueueConsumer consumer) {
+        while (consumer.firstOffer() != 0) {
+            consumer.dropOffer();
+            offerCount--;
+        }
+        if (owners.remove(consumer.groupOwner()) != null && consumer.inFlightCount() > 0) {
+            closedOwners.add(consumer);
+        }
+    }
+
+    /** Whether a ready message may have been skipped. If not, there is nothing to offer. */
+    private boolean hasSkipped() {
+        for (QueuePriorityLane lane : lanes) {
+            if (lane != null && lane.hasSkipped()) {
+                return true;
+            }
+        }
+        return line.hasSelective();
+    }
+
+    /** Called when a consumer may continue with its groups without settling its messages first. */
+    void offerOwnGroups(QueueConsumer consumer) {
+        // The consumer may have millions in flight, and report starvation every time it waits.
+        if (hasSkipped()) {
+            consumer.forEachInFlight(this::offerGroupOf);
+        }
+    }
+
+    private void offerGroupOf(QueueEntryChunk chunk, int index) {
+        long key = MessageGroupKey.key(chunk.group(index));
+        if (key != MessageGroupKey.NONE && offer(key)) {
+            onWork.run();
+        }
+    }
+}

@@ -1,0 +1,401 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.collections.DeadlineHeap;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * The messages of a JMS queue or of one topic subscription, ordered by priority and arrival, and the consumers that
+ * receive them in turn. The queue stores references to messages, not their content. Event loop only.
+ */
+public final class MessageQueue {
+    /** The number of JMS priorities, 0 to 9. */
+    public static final int PRIORITIES = 10;
+
+    private final int number;
+    private final QueueName name;
+    private final boolean isDurable;
+    private final Consumer<MessageQueue> onWork;
+    final DeadlineHeap<QueueEntryChunk> deadlines;
+    final SparseChunkCompactor compactor;
+    final QueuePriorityLane[] lanes = new QueuePriorityLane[PRIORITIES];
+    private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
+    private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
+    private final QueueRecovery recovery = new QueueRecovery(this);
+
+    private NotYetDeliverableMessages withheld;
+
+    private boolean isScheduled;
+    private boolean isCaughtUp;
+    private long triggerPosition = -1;
+    private boolean isDiscarded;
+    long messageCount;
+    long byteCount;
+    private int consumerCount;
+    long delayedCount;
+    long addedCount;
+    QueueEntryObserver observer;
+
+    /** Creates a JMS queue with a deadline heap and a compactor of its own, which no duty cycle runs. */
+    public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
+        this(number, QueueName.ofQueue(name), isDurable, onWork, new DeadlineHeap<>(), new SparseChunkCompactor());
+    }
+
+    /**
+     * Creates an empty queue.
+     *
+     * @param number identifies the queue in the journal
+     * @param isDurable whether its persistent messages survive a restart
+     * @param onWork called when there may be something to dispatch
+     * @param deadlines where its chunks wait until {@link QueueEntryDeadlines#onDeadline} is due
+     * @param compactor where its sparse chunks are listed
+     */
+    public MessageQueue(
+            int number,
+            QueueName name,
+            boolean isDurable,
+            Consumer<MessageQueue> onWork,
+            DeadlineHeap<QueueEntryChunk> deadlines,
+            SparseChunkCompactor compactor) {
+        this.number = number;
+        this.name = name;
+        this.isDurable = isDurable;
+        this.onWork = onWork;
+        this.deadlines = deadlines;
+        this.compactor = compactor;
+    }
+
+    /** The queue that a chunk belongs to. */
+    public static MessageQueue of(QueueEntryChunk chunk) {
+        return (MessageQueue) chunk.lane().owner();
+    }
+
+    /** The number that identifies this queue in journal records. */
+    public int number() {
+        return number;
+    }
+
+    /** The name for logs and errors. */
+    public String name() {
+        return name.text();
+    }
+
+    /** The structured name. */
+    public QueueName fullName() {
+        return name;
+    }
+
+    /** Whether its persistent messages survive a restart. */
+    public boolean isDurable() {
+        return isDurable;
+    }
+
+    /** The number of messages, including those in flight. */
+    public long messageCount() {
+        return messageCount;
+    }
+
+    /** The total encoded size of the messages. */
+    public long byteCount() {
+        return byteCount;
+    }
+
+    /** Rebuilds this queue from the journal. */
+    public QueueRecovery recovery() {
+        return recovery;
+    }
+
+    /** Permanently empties a deleted queue: a stale reference finds no entry in it and cannot add one. */
+    public void retire() {
+        isDiscarded = true;
+        forEachChunk(chunk -> {
+            deadlines.remove(chunk);
+            compactor.remove(chunk);
+            chunk.retire();
+        });
+        Arrays.fill(lanes, null);
+        messageCount = 0;
+        byteCount = 0;
+        delayedCount = 0;
+        awaitedHolders.clear();
+        dispatcher.setGroups(null);
+    }
+
+    void wake() {
+        onWork.accept(this);
+    }
+
+    /** Former consumers that may still hold messages. The queue delivers nothing while there are any. */
+    public ConsumersAwaitingResume awaitedHolders() {
+        return awaitedHolders;
+    }
+
+    /** The number of delayed messages. */
+    public long delayedCount() {
+        return delayedCount;
+    }
+
+    /** The number of in-flight messages. */
+    public int lockedCount() {
+        return dispatcher.lockedCount();
+    }
+
+    /** How many consumers are attached. */
+    public int consumerCount() {
+        return consumerCount;
+    }
+
+    /** Whether the dispatcher has listed this queue. The flag prevents listing it twice. */
+    public boolean isScheduled() {
+        return isScheduled;
+    }
+
+    public void setScheduled(boolean isScheduled) {
+        this.isScheduled = isScheduled;
+    }
+
+    /** The position of the new message that triggered this dispatch request; negative if there may be other work. */
+    public long triggerPosition() {
+        return triggerPosition;
+    }
+
+    /**
+     * Appends a message. Message numbers must increase.
+     *
+     * @param expirationMs the expiration time, or 0 for never
+     * @param dueMs the earliest delivery time, or 0 for no delay
+     * @param traits see {@link QueueEntryAttributes}
+     */
+    public void add(
+            long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
+        if (isDiscarded) {
+            throw new IllegalStateException("stale reference to a deleted queue: name=" + name());
+        }
+        QueuePriorityLane lane = lane(priority);
+        QueueEntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
+        addedCount++;
+        messageCount++;
+        byteCount += length;
+        if ((expirationMs | dueMs) != 0) {
+            delayedCount += dueMs == 0 ? 0 : 1;
+            lane.scheduleDeadline(chunk, chunk.size() - 1);
+        }
+        if (observer != null) {
+            observer.onAdded(length);
+        }
+        if (!dispatcher.isEmpty()) {
+            triggerPosition = position;
+            onWork.accept(this);
+            triggerPosition = -1;
+        }
+    }
+
+    QueuePriorityLane lane(int priority) {
+        QueuePriorityLane lane = lanes[priority];
+        if (lane == null) {
+            lane = new QueuePriorityLane(this, deadlines, compactor);
+            lane.setGroups(dispatcher.groups());
+            lanes[priority] = lane;
+        }
+        return lane;
+    }
+
+    /** Sets the group of the message that was last added with this priority: see {@link MessageGroupKey}. */
+    public void setLastGroup(int priority, long group) {
+        requireGroups();
+        lanes[priority].setLastGroup(group);
+    }
+
+    void requireGroups() {
+        if (dispatcher.groups() == null) {
+            MessageGroupAssignments.enable(lanes, dispatcher, this::wake);
+        }
+    }
+
+    /** Visits the message with this number and priority, if it is in the queue. */
+    public void visit(long messageNumber, int priority, QueueEntryVisitor visitor) {
+        QueuePriorityLane lane = lanes[priority];
+        if (lane != null && lane.find(messageNumber)) {
+            visitor.onEntry(lane.foundChunk(), lane.foundIndex());
+        }
+    }
+
+    /** The first chunk of a priority that starts after a number, or null. */
+    public QueueEntryChunk chunkAfter(int priority, long messageNumber) {
+        return lanes[priority] == null ? null : lanes[priority].chunks().chunkAfter(messageNumber);
+    }
+
+    /** The chunk of a priority that contains or would contain a number, or null. */
+    QueueEntryChunk chunkAt(int priority, long messageNumber) {
+        return lanes[priority] == null ? null : lanes[priority].chunks().chunkAt(messageNumber);
+    }
+
+    /** Attaches a consumer. It takes part in dispatch once it is active and has credit. */
+    public void attach(QueueConsumer consumer) {
+        assert consumer.queue() == this;
+        consumerCount++;
+        dispatcher.attach(consumer);
+    }
+
+    /** Deactivates and detaches a consumer. */
+    public void detach(QueueConsumer consumer) {
+        consumer.deactivate();
+        consumerCount--;
+        dispatcher.detach(consumer);
+        shrinkIfIdle();
+    }
+
+    /** Frees the lanes of a queue without messages or consumers. The next message recreates them. */
+    void shrinkIfIdle() {
+        if (messageCount == 0 && consumerCount == 0) {
+            Arrays.fill(lanes, null);
+            dispatcher.setGroups(null);
+        }
+    }
+
+    /** An exclusive queue delivers to one consumer only, until that consumer closes and has settled its messages. */
+    public void setExclusive(boolean isExclusive) {
+        dispatcher.setExclusive(isExclusive);
+    }
+
+    /** Enqueues a consumer for dispatch if it can accept a message. */
+    public void enqueueConsumer(QueueConsumer consumer) {
+        if (dispatcher.add(consumer)) {
+            onWork.accept(this);
+        }
+    }
+
+    /** Creates the cursor of a selective consumer. */
+    SelectorQueueCursor cursor(QueueEntryFilter filter, QueueConsumer consumer) {
+        return new SelectorQueueCursor(lanes, filter, key -> dispatcher.groups().admits(consumer, key));
+    }
+
+    ConsumerDispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    /**
+     * Delivers messages to the waiting consumers. A selective consumer scans a limited number of messages per turn; if
+     * it does not finish, it moves behind the others and continues in the next turn.
+     *
+     * @param turn a turn that has just begun
+     * @return why the turn ended
+     */
+    public DispatchStopReason dispatch(QueueDispatchTurn turn) {
+        if (!awaitedHolders.isEmpty()) {
+            return DispatchStopReason.DONE;
+        }
+        turn.withhold(releaseWithheld(turn.durablePosition()));
+        DispatchStopReason result = dispatcher.dispatch(turn);
+        isCaughtUp = result != DispatchStopReason.LIMIT && !dispatcher.isEmpty();
+        return result;
+    }
+
+    /** Whether messages are waiting, and the last dispatch could not deliver all that were available. */
+    public boolean isBacklogged() {
+        return !isCaughtUp && messageCount > lockedCount() + delayedCount;
+    }
+
+    /** A counter that advances as messages are removed. */
+    public long removedCount() {
+        return addedCount - messageCount;
+    }
+
+    /** The average encoded size of the messages; 0 if there are none. */
+    public long averageLength() {
+        return messageCount == 0 ? 0 : byteCount / messageCount;
+    }
+
+    /**
+     * Withholds the messages from a number on (0 for all) until the record at a position is durable, even if the
+     * messages themselves are durable. Positions must not decrease between calls.
+     */
+    public void withhold(long firstNumber, long position) {
+        withheld = NotYetDeliverableMessages.plus(withheld, firstNumber, position);
+    }
+
+    /**
+     * Forgets the withheld messages whose records are durable. Dispatch does so too, but a queue may have no consumer.
+     *
+     * @return the first number that is still withheld
+     */
+    public long releaseWithheld(long durablePosition) {
+        return withheld == null ? NotYetDeliverableMessages.NONE : withheld.firstNumber(durablePosition);
+    }
+
+    void lock(QueueEntryChunk chunk, int index) {
+        chunk.lane().lock(chunk, index);
+        dispatcher.onLocked();
+    }
+
+    /** Whether the queue has no consumers and no messages in flight. */
+    public boolean isIdle() {
+        return consumerCount == 0 && lockedCount() == 0;
+    }
+
+    /** Requeues an in-flight message in its original order. The caller has taken it from its holder. */
+    public void requeue(QueueEntryChunk chunk, int index) {
+        assert chunk.isInFlight(index);
+        dispatcher.onReleased();
+        makeReady(chunk, index);
+    }
+
+    void makeReady(QueueEntryChunk chunk, int index) {
+        chunk.lane().requeue(chunk, index);
+        dispatcher.onReturned(chunk, index);
+        onWork.accept(this);
+    }
+
+    /** Delays a message that is ready or was taken from its holder. Later messages are delivered meanwhile. */
+    public void delay(QueueEntryChunk chunk, int index, long dueMs) {
+        if (chunk.state(index) == QueueEntryState.LOCKED) {
+            dispatcher.onReleased();
+        }
+        delayedCount++;
+        chunk.lane().delay(chunk, index, dueMs);
+    }
+
+    /** Removes a message that is ready, delayed, or was taken from its holder. */
+    public void remove(QueueEntryChunk chunk, int index) {
+        removeEntry(chunk, index);
+        shrinkIfIdle();
+    }
+
+    void removeEntry(QueueEntryChunk chunk, int index) {
+        if (chunk.state(index) == QueueEntryState.LOCKED) {
+            dispatcher.onReleased();
+        } else if (chunk.state(index) == QueueEntryState.DELAYED) {
+            delayedCount--;
+        }
+        byteCount -= chunk.length(index);
+        chunk.lane().remove(chunk, index);
+        messageCount--;
+    }
+
+    /** Whether the queue has been deleted. */
+    public boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    QueuePriorityLane laneOf(long messageNumber) {
+        for (QueuePriorityLane lane : lanes) {
+            if (lane != null && lane.find(messageNumber)) {
+                return lane;
+            }
+        }
+        return null;
+    }
+
+    /** Visits all chunks. The visitor must not change the queue. */
+    public void forEachChunk(Consumer<QueueEntryChunk> visitor) {
+        Arrays.stream(lanes)
+                .filter(Objects::nonNull)
+                .forEach(lane -> lane.chunks().forEach(visitor));
+    }
+
+    /** Visits all messages, including those in flight. The visitor must not change the queue. */
+    public void forEach(QueueEntryVisitor visitor) {
+        forEachChunk(chunk -> chunk.forEachLive(index -> visitor.onEntry(chunk, index)));
+    }
+}

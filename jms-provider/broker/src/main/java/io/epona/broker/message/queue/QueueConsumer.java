@@ -1,0 +1,298 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.collections.LongHeap;
+import io.epona.protocol.Protocol;
+
+/** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
+public final class QueueConsumer {
+    /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
+    private static final int OFFER_RANK_SHIFT = 59;
+
+    private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
+
+    private final MessageQueue queue;
+    private final ConsumerDeliverySender target;
+    /** Null unless the consumer has a selector. */
+    private final SelectorQueueCursor cursor;
+
+    private final InFlightDeliveries inFlight = new InFlightDeliveries();
+
+    private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
+    private long creditMessages;
+    private long creditBytes;
+    /** The highest message credit so far. */
+    private long windowMessages;
+    /** Since when the consumer has continuously had messages in flight. */
+    private long busySinceMs;
+
+    private long nextDeliveryId = 1;
+    private int priority;
+    private boolean isActive;
+    /** Whether the consumer is enqueued for dispatch. */
+    private boolean isInLine;
+
+    /** Whether the consumer receives from its queue, and not only from other consumers. */
+    private boolean isAttached;
+
+    /** The consumer's number in the group table; 0 until it owns a group. */
+    private int groupOwner;
+    /** Numbers of the next skipped messages of the groups that it owns; null until the first one. */
+    private LongHeap offers;
+
+    private boolean takesGroupsSingly;
+    private boolean reportsStarvation;
+    private boolean isStarved;
+    /** Whether its session has resumed an XA branch that consumed messages of its groups. */
+    private boolean isInResumedBranch;
+
+    /** Creates a consumer without a selector. */
+    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender target) {
+        this(queue, target, null);
+    }
+
+    /**
+     * Creates a consumer, which receives nothing until it is activated.
+     *
+     * @param filter selects its messages; null for all
+     */
+    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender target, QueueEntryFilter filter) {
+        this.queue = queue;
+        this.target = target;
+        this.cursor = filter == null ? null : queue.cursor(filter, this);
+    }
+
+    public MessageQueue queue() {
+        return queue;
+    }
+
+    /** Consumers with a higher priority receive messages first, as long as they can accept any. */
+    public void setPriority(int newPriority) {
+        priority = newPriority;
+        if (newPriority != 0) {
+            queue.dispatcher().enablePriorities();
+        }
+    }
+
+    int priority() {
+        return priority;
+    }
+
+    /** Limits the number of in-flight messages. */
+    public void limitInFlight(int limit) {
+        inFlightLimit = limit;
+    }
+
+    /** Grants flow-control credit. */
+    public void addCredit(long messages, long bytes) {
+        creditMessages = Math.min(inFlightLimit, creditMessages + messages);
+        windowMessages = Math.max(windowMessages, creditMessages);
+        creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
+        queue.enqueueConsumer(this);
+    }
+
+    /** Charges the bytes by which a delivery is longer than the stored message. */
+    public void chargeBytes(int bytes) {
+        creditBytes -= bytes;
+    }
+
+    /** Revokes all credit, for example when the client starts over. */
+    public void clearCredit() {
+        creditMessages = 0;
+        creditBytes = 0;
+    }
+
+    /** Sets the next delivery id of a resuming consumer. */
+    public void resumeAt(long deliveryId) {
+        nextDeliveryId = deliveryId;
+    }
+
+    /** Starts delivery. */
+    public void activate() {
+        isActive = true;
+        queue.enqueueConsumer(this);
+    }
+
+    /** Whether delivery is started. */
+    public boolean isActive() {
+        return isActive;
+    }
+
+    /** Stops delivery. In-flight messages stay with the consumer. */
+    public void deactivate() {
+        isActive = false;
+    }
+
+    /** The number of unacknowledged deliveries. */
+    public int inFlightCount() {
+        return inFlight.count();
+    }
+
+    /** How many deliveries the client has prefetched and not yet passed to the application, judging by its credit. */
+    public long prefetchedCount() {
+        return Math.min(inFlight.count(), windowMessages - creditMessages);
+    }
+
+    /** Whether the consumer has continuously had messages in flight since this time, while others are ready. */
+    public boolean isHoldingUp(long sinceMs) {
+        return inFlight.count() > 0
+                && busySinceMs <= sinceMs
+                && queue.messageCount() > queue.lockedCount() + queue.delayedCount();
+    }
+
+    /** Whether this message is in flight under this delivery id. */
+    public boolean hasInFlight(long deliveryId, long messageNumber) {
+        return inFlight.has(deliveryId, messageNumber);
+    }
+
+    /** Whether any delivery in this inclusive range of ids is in flight. */
+    public boolean hasAnyInFlight(long from, long to) {
+        return inFlight.hasAny(from, to);
+    }
+
+    /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */
+    public void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
+        boolean wasFull = inFlight.count() >= inFlightLimit;
+        isStarved = false;
+        inFlight.take(from, to, visitor);
+        if (wasFull) {
+            // The consumer was dequeued with credit left, so its client has no reason to grant more.
+            queue.enqueueConsumer(this);
+        }
+    }
+
+    /** See {@link CpuCachePrefetcher}. */
+    int prefetch() {
+        return inFlight.prefetch() + target.prefetch();
+    }
+
+    boolean isSelective() {
+        return cursor != null;
+    }
+
+    SelectorQueueCursor cursor() {
+        return cursor;
+    }
+
+    boolean canAccept() {
+        return isActive
+                && creditMessages > 0
+                && creditBytes > 0
+                && inFlight.count() < inFlightLimit
+                && target.isWritable();
+    }
+
+    /** Whether the transport accepts a message that was found for this consumer. If not, it will be found again. */
+    boolean admits(QueueEntryChunk chunk, int index) {
+        boolean isAdmitted = target.admits(chunk, index);
+        if (!isAdmitted && isSelective()) {
+            cursor.onReturned(chunk, index);
+        }
+        return isAdmitted;
+    }
+
+    void setAttached(boolean isNowAttached) {
+        isAttached = isNowAttached;
+    }
+
+    boolean isInLine() {
+        return isInLine;
+    }
+
+    void setInLine(boolean isInLine) {
+        this.isInLine = isInLine;
+    }
+
+    void deliver(QueueEntryChunk chunk, int index, long nowMs) {
+        if (inFlight.count() == 0) {
+            busySinceMs = nowMs;
+        }
+        long deliveryId = nextDeliveryId++;
+        creditMessages--;
+        creditBytes -= chunk.length(index);
+        inFlight.add(deliveryId, chunk, index);
+        target.deliver(deliveryId, chunk, index);
+    }
+
+    /**
+     * Adopts a delivery that is already in flight: one taken from another consumer, or held by a resuming client. Its
+     * id must be higher than all ids in flight.
+     */
+    public void hold(long deliveryId, QueueEntryChunk chunk, int index) {
+        inFlight.add(deliveryId, chunk, index);
+        if (isAttached) {
+            queue.dispatcher().onHeld(this, chunk, index);
+        }
+    }
+
+    /**
+     * Configures the handling of message groups.
+     *
+     * @param singly whether the consumer may hold only one message per group, because it feeds several sessions
+     * @param canReportStarvation whether its client reports starvation through {@link #onStarved}
+     */
+    public void configureGroups(boolean singly, boolean canReportStarvation) {
+        takesGroupsSingly = singly;
+        reportsStarvation = canReportStarvation;
+    }
+
+    /** Called when the application waits for another message before settling the ones that it holds. */
+    public void onStarved() {
+        isStarved = true;
+        if (queue.dispatcher().groups() != null) {
+            queue.dispatcher().groups().offerOwnGroups(this);
+        }
+    }
+
+    boolean takesGroupsSingly() {
+        return takesGroupsSingly;
+    }
+
+    /** Whether the consumer will settle its messages of a group without receiving more of them. */
+    boolean maySettleFirst() {
+        return reportsStarvation && !isStarved && !isInResumedBranch;
+    }
+
+    void setInResumedBranch(boolean isResumed) {
+        isInResumedBranch = isResumed;
+    }
+
+    int groupOwner() {
+        return groupOwner;
+    }
+
+    void setGroupOwner(int number) {
+        groupOwner = number;
+    }
+
+    /** Offers a skipped message of a group that the consumer owns. Returns false if it was already offered. */
+    boolean offer(int priority, long number) {
+        assert number <= OFFER_NUMBER_MASK;
+        if (offers == null) {
+            offers = new LongHeap();
+        }
+        return offers.add((long) (MessageQueue.PRIORITIES - priority) << OFFER_RANK_SHIFT | number);
+    }
+
+    /** The number of the first offered message in the order of delivery, or 0. */
+    long firstOffer() {
+        return offers == null || offers.isEmpty() ? 0 : offers.peek() & OFFER_NUMBER_MASK;
+    }
+
+    void dropOffer() {
+        offers.removeFirst();
+    }
+
+    Object session() {
+        return target.session();
+    }
+
+    /** Whether the queue is exclusive and another consumer owns it or still has to settle messages. */
+    public boolean isStandby() {
+        return queue.dispatcher().isStandby(this);
+    }
+
+    /** Visits the in-flight entries. */
+    public void forEachInFlight(QueueEntryVisitor visitor) {
+        inFlight.forEach(visitor);
+    }
+}

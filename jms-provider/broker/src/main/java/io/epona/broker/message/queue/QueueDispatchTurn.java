@@ -1,0 +1,136 @@
+package io.epona.broker.message.queue;
+
+import java.util.function.LongUnaryOperator;
+
+/**
+ * One dispatch turn of a queue: its limits, and the reasons why it could not deliver more. One instance is reused for
+ * all queues.
+ */
+public final class QueueDispatchTurn {
+    private final QueueScanBudget budget = new QueueScanBudget();
+    private final QueueEntryFilter isIntact;
+    private final DurabilityVisibilityGate visibility;
+    private long nowMs;
+    private int limit;
+    private QueueEntryVisitor onExpired;
+    private boolean isHidden;
+    private boolean isUnfinished;
+    private boolean isExhausted;
+
+    /** Creates a turn that does not verify messages. */
+    public QueueDispatchTurn() {
+        this((chunk, index) -> true, LongUnaryOperator.identity());
+    }
+
+    /**
+     * @param isIntact verifies each message just before delivery, and reports corrupt ones for quarantine
+     * @param originOf maps the position of a relocated record to that of its original
+     */
+    public QueueDispatchTurn(QueueEntryFilter isIntact, LongUnaryOperator originOf) {
+        this.visibility = new DurabilityVisibilityGate(originOf);
+        this.isIntact = isIntact;
+    }
+
+    /**
+     * Begins a turn.
+     *
+     * @param newDurablePosition messages at or after this journal position are not yet visible
+     * @param newNowMs messages that have expired by this time go to {@code newOnExpired}, which must remove or delay
+     *     them
+     * @param newLimit the maximum number of messages
+     * @param sharers how many queues are dispatched in this duty cycle and share the scan budget
+     * @return this
+     */
+    public QueueDispatchTurn begin(
+            long newDurablePosition, long newNowMs, int newLimit, int sharers, QueueEntryVisitor newOnExpired) {
+        visibility.hideFromPosition(newDurablePosition);
+        nowMs = newNowMs;
+        limit = newLimit;
+        if (onExpired != newOnExpired) {
+            // Skipping a redundant store avoids the GC write barrier.
+            onExpired = newOnExpired;
+        }
+        isHidden = false;
+        isUnfinished = false;
+        isExhausted = false;
+        budget.refill(sharers);
+        return this;
+    }
+
+    long durablePosition() {
+        return visibility.durablePosition();
+    }
+
+    DurabilityVisibilityGate visibility() {
+        return visibility;
+    }
+
+    long nowMs() {
+        return nowMs;
+    }
+
+    /** Also hides the messages from this number on. */
+    void withhold(long newFirstWithheld) {
+        visibility.hideFromNumber(newFirstWithheld);
+    }
+
+    /** Whether a message is invisible because it, or the record that enqueued it, is not durable yet. */
+    boolean hides(QueueEntryChunk chunk, int index) {
+        return visibility.hides(chunk.position(index), chunk.number(index));
+    }
+
+    QueueScanBudget budget() {
+        return budget;
+    }
+
+    boolean isOver() {
+        return limit <= 0;
+    }
+
+    /** Counts one message against the limit. */
+    void use() {
+        limit--;
+    }
+
+    /** Expires the message if its time has passed, and returns whether it did. */
+    boolean dropIfExpired(QueueEntryChunk chunk, int index) {
+        if (!chunk.isExpired(index, nowMs)) {
+            return false;
+        }
+        onExpired.onEntry(chunk, index);
+        use();
+        return true;
+    }
+
+    /** Verifies a message just before delivery, and reports a corrupt one for quarantine. */
+    boolean isDamaged(QueueEntryChunk chunk, int index) {
+        return !isIntact.matches(chunk, index);
+    }
+
+    /** Records that a message is not durable yet. */
+    void noteHidden() {
+        isHidden = true;
+    }
+
+    /** Records that no deliverable message is left. */
+    void noteExhausted() {
+        isExhausted = true;
+    }
+
+    boolean isExhausted() {
+        return isExhausted;
+    }
+
+    /** Records that a scan stopped early. */
+    void noteUnfinished() {
+        isUnfinished = true;
+    }
+
+    /** The result of the turn once no consumer accepts more. */
+    DispatchStopReason result() {
+        if (isUnfinished) {
+            return DispatchStopReason.LIMIT;
+        }
+        return isHidden ? DispatchStopReason.NOT_DURABLE : DispatchStopReason.DONE;
+    }
+}

@@ -1,0 +1,464 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.collections.DeadlineHeap;
+import java.util.Arrays;
+import java.util.function.IntConsumer;
+
+/**
+ * Consecutive entries of a lane, stored in primitive arrays. An entry takes 24 contiguous bytes for cache locality,
+ * plus 8 bytes each if the chunk has expirations, delays or groups.
+ *
+ * <p>A chunk and an index identify an entry until the {@link SparseChunkCompactor} runs next. A {@link #handle} does so
+ * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction. Entries
+ * are inserted in the middle only during recovery or a seek, when no handles exist.
+ *
+ * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
+ * expiring message needs no object or timer of its own.
+ */
+public final class QueueEntryChunk extends DeadlineHeap.Node {
+    /** The number of slots that a handle can address. */
+    public static final int CAPACITY = 512;
+
+    private static final int SLOT_MASK = CAPACITY - 1;
+    private static final int INITIAL_CAPACITY = 4;
+    private static final int FIELDS = 3;
+    private static final int POSITION = 1;
+    private static final int REST = 2;
+    private static final long TRAITS_MASK = 0xFFFFFFFFL;
+
+    private final QueuePriorityLane lane;
+    /**
+     * Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half).
+     */
+    private long[] fields = new long[INITIAL_CAPACITY * FIELDS];
+
+    /** Null until an entry has an expiration, a delay or a group. */
+    private OptionalEntryColumns optional;
+
+    /** The entries' slots, ascending; null while they equal the indexes. */
+    private short[] slots;
+
+    /** How many slots belong to entries that compaction has dropped. */
+    private short compactedCount;
+
+    private boolean isListedAsSparse;
+    private int size;
+    private int liveCount;
+    /** Advances by {@link #CAPACITY} whenever the slots are reused; never negative. */
+    private int generation;
+    /** Journal bytes retained by the live entries. */
+    private long retainedBytes;
+    /** Bounds of all positions that the entries have had. */
+    private long lowestPosition = Long.MAX_VALUE;
+
+    private long highestPosition = Long.MIN_VALUE;
+
+    QueueEntryChunk(QueuePriorityLane lane) {
+        this.lane = lane;
+    }
+
+    /** The number of slots that have been used. */
+    int slotCount() {
+        return size + compactedCount;
+    }
+
+    /** The number of entries, including removed ones. */
+    public int size() {
+        return size;
+    }
+
+    /** The number of entries that have not been removed. */
+    public int liveCount() {
+        return liveCount;
+    }
+
+    /** Journal bytes retained by the live entries: the sum of {@link #share}. */
+    public long retainedBytes() {
+        return retainedBytes;
+    }
+
+    /** A lower bound of the entries' positions. */
+    public long lowestPosition() {
+        return lowestPosition;
+    }
+
+    /** An upper bound of the entries' positions. */
+    public long highestPosition() {
+        return highestPosition;
+    }
+
+    QueuePriorityLane lane() {
+        return lane;
+    }
+
+    /** Whether the {@link SparseChunkCompactor} has listed this chunk. */
+    boolean isListedAsSparse() {
+        return isListedAsSparse;
+    }
+
+    void setListedAsSparse(boolean isListed) {
+        isListedAsSparse = isListed;
+    }
+
+    long firstNumber() {
+        return number(0);
+    }
+
+    long lastNumber() {
+        return number(size - 1);
+    }
+
+    void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
+        assert size == 0 || lastNumber() < number : "message numbers must increase";
+        insert(size, number, position, length, expirationMs, newTraits);
+        if (dueMs != 0) {
+            delay(size - 1, dueMs);
+        }
+    }
+
+    /** Returns a non-negative reference to an entry, for callers that keep it beyond the current call. */
+    public int handle(int index) {
+        return generation | (slots == null ? index : slots[index]);
+    }
+
+    /**
+     * Returns the index of the entry that a {@link #handle} refers to.
+     *
+     * @throws IllegalStateException if the entry was removed, even if its slot has been reused
+     */
+    public int resolve(int handle) {
+        int slot = handle & SLOT_MASK;
+        int index = slots == null ? slot : Arrays.binarySearch(slots, 0, size, (short) slot);
+        if ((handle & ~SLOT_MASK) != generation || index < 0 || isGone(index)) {
+            throw new IllegalStateException(
+                    "stale reference to a removed queue entry: handle=" + handle + " generation=" + generation);
+        }
+        return index;
+    }
+
+    /** Marks all entries as removed because the queue was deleted. */
+    void retire() {
+        forEachLive(index -> changeState(index, QueueEntryState.GONE));
+    }
+
+    /** Resets the chunk for reuse. All entries must have been removed. */
+    void clear() {
+        assert liveCount == 0 && retainedBytes == 0 : "chunk has live entries";
+        resetSlots();
+        size = 0;
+        lowestPosition = Long.MAX_VALUE;
+        highestPosition = Long.MIN_VALUE;
+    }
+
+    /** Gives each entry its index as its slot, which invalidates all handles. */
+    void resetSlots() {
+        generation = generation + CAPACITY & Integer.MAX_VALUE;
+        slots = null;
+        compactedCount = 0;
+    }
+
+    /** Inserts a ready entry before the one at an index. The chunk must have a free slot. */
+    void insert(int index, long number, long position, int length, long expirationMs, int newTraits) {
+        if (size == capacity()) {
+            resize(Math.min(CAPACITY, size * 2));
+        }
+        if (slots != null) {
+            assert index == size : "slots must be reset before an insertion in the middle";
+            slots[index] = (short) slotCount();
+        } else if (index < size) {
+            move(index, index + 1, size - index);
+        }
+        fields[index * FIELDS] = number;
+        setReady(index, position, length, newTraits);
+        setExpiration(index, expirationMs);
+        setGroup(index, MessageGroupKey.NONE);
+        size++;
+        liveCount++;
+        retainedBytes += share(index);
+    }
+
+    /**
+     * Drops the removed entries and frees their memory. Handles stay valid, indexes do not. The last entry stays, so
+     * that {@link #lastNumber} never decreases.
+     */
+    void compact() {
+        short[] keptSlots = new short[liveCount + 1];
+        int kept = 0;
+        for (int i = 0; i < size; i++) {
+            if (!isGone(i) || i == size - 1) {
+                keptSlots[kept] = slots == null ? (short) i : slots[i];
+                move(i, kept++, 1);
+            }
+        }
+        compactedCount = (short) (slotCount() - kept);
+        size = kept;
+        slots = keptSlots;
+        resize(kept);
+    }
+
+    /** Heap size of the arrays. */
+    int arrayBytes() {
+        return fields.length * Long.BYTES
+                + (optional == null ? 0 : optional.heapBytes())
+                + (slots == null ? 0 : slots.length * Short.BYTES);
+    }
+
+    private int capacity() {
+        return fields.length / FIELDS;
+    }
+
+    /** Sets an entry's position, length and traits, and marks it ready. */
+    private void setReady(int index, long position, int length, int newTraits) {
+        setPosition(index, position);
+        fields[index * FIELDS + REST] = (long) length << Integer.SIZE;
+        setTraits(index, QueueEntryAttributes.withState(newTraits, QueueEntryState.READY));
+    }
+
+    private void setPosition(int index, long position) {
+        fields[index * FIELDS + POSITION] = position;
+        lowestPosition = Math.min(lowestPosition, position);
+        highestPosition = Math.max(highestPosition, position);
+    }
+
+    private int traitsWithState(int index) {
+        return (int) fields[index * FIELDS + REST];
+    }
+
+    private void setTraits(int index, int newTraits) {
+        int at = index * FIELDS + REST;
+        fields[at] = fields[at] & ~TRAITS_MASK | newTraits & TRAITS_MASK;
+    }
+
+    private void move(int from, int to, int count) {
+        System.arraycopy(fields, from * FIELDS, fields, to * FIELDS, count * FIELDS);
+        if (optional != null) {
+            optional.move(from, to, count);
+        }
+    }
+
+    private void resize(int capacity) {
+        fields = Arrays.copyOf(fields, capacity * FIELDS);
+        optional = optional == null ? null : optional.copy(0, capacity);
+        slots = slots == null ? null : Arrays.copyOf(slots, capacity);
+    }
+
+    private OptionalEntryColumns optional() {
+        if (optional == null) {
+            optional = new OptionalEntryColumns();
+        }
+        return optional;
+    }
+
+    /** Overwrites an entry, even a removed one, and makes it ready. For {@link QueueRecovery}. */
+    void overwrite(int index, long position, int length, int newTraits) {
+        if (isGone(index)) {
+            liveCount++;
+        } else {
+            retainedBytes -= share(index);
+        }
+        setReady(index, position, length, newTraits);
+        retainedBytes += share(index);
+    }
+
+    /** Moves the upper half of the entries to a new chunk. The slots must have been reset. */
+    QueueEntryChunk split() {
+        int half = size / 2;
+        QueueEntryChunk upper = new QueueEntryChunk(lane);
+        upper.size = size - half;
+        upper.fields = Arrays.copyOfRange(fields, half * FIELDS, size * FIELDS);
+        upper.optional = optional == null ? null : optional.copy(half, upper.size);
+        upper.forEachLive(index -> {
+            upper.setPosition(index, upper.position(index));
+            upper.liveCount++;
+            upper.retainedBytes += upper.share(index);
+        });
+        liveCount -= upper.liveCount;
+        retainedBytes -= upper.retainedBytes;
+        size = half;
+        resize(half);
+        return upper;
+    }
+
+    /** The index of the entry with this number, or {@code -(insertion point) - 1} if there is none. */
+    int indexOf(long number) {
+        int low = 0;
+        int high = size - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            long found = number(middle);
+            if (found == number) {
+                return middle;
+            } else if (found < number) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -low - 1;
+    }
+
+    /** The index of the first entry with a greater number, or the size if there is none. */
+    int indexAfter(long number) {
+        int at = indexOf(number);
+        return at >= 0 ? at + 1 : -at - 1;
+    }
+
+    /** Visits the indexes of the entries that have not been removed. */
+    void forEachLive(IntConsumer visitor) {
+        for (int i = 0; i < size; i++) {
+            if (!isGone(i)) {
+                visitor.accept(i);
+            }
+        }
+    }
+
+    QueueEntryState state(int index) {
+        return QueueEntryAttributes.state(traitsWithState(index));
+    }
+
+    /** Whether the entry has been removed. */
+    public boolean isGone(int index) {
+        return state(index) == QueueEntryState.GONE;
+    }
+
+    /** Whether the message is delivered and unacknowledged, so that only its consumer may settle it. */
+    public boolean isInFlight(int index) {
+        return state(index) == QueueEntryState.LOCKED;
+    }
+
+    void changeState(int index, QueueEntryState next) {
+        QueueEntryState state = state(index);
+        if (!state.permits(next)) {
+            throw new IllegalStateException("entry state: number=" + number(index) + " from=" + state + " to=" + next);
+        }
+        setTraits(index, QueueEntryAttributes.withState(traitsWithState(index), next));
+        if (next == QueueEntryState.GONE) {
+            liveCount--;
+            retainedBytes -= share(index);
+        }
+    }
+
+    void delay(int index, long dueMs) {
+        changeState(index, QueueEntryState.DELAYED);
+        if (optional().duesMs == null) {
+            optional.duesMs = new long[capacity()];
+        }
+        optional.duesMs[index] = dueMs;
+    }
+
+    void setExpiration(int index, long expirationMs) {
+        if (expirationMs != expirationMs(index)) {
+            if (optional().expirationsMs == null) {
+                optional.expirationsMs = new long[capacity()];
+            }
+            optional.expirationsMs[index] = expirationMs;
+        }
+    }
+
+    /** When an entry becomes due or expires, or {@link DeadlineHeap#NEVER}. */
+    long deadlineMs(int index) {
+        QueueEntryState state = state(index);
+        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
+            return DeadlineHeap.NEVER;
+        }
+        long expirationMs = expirationMs(index);
+        long endMs = expirationMs == 0 ? DeadlineHeap.NEVER : expirationMs;
+        return state == QueueEntryState.DELAYED ? Math.min(endMs, dueMs(index)) : endMs;
+    }
+
+    /** Whether a message is waiting for redelivery and does not expire before then. */
+    boolean isAwaitingRedelivery(int index) {
+        return state(index) == QueueEntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, dueMs(index));
+    }
+
+    /** Whether any entry can have a deadline. */
+    boolean mayHaveDeadlines() {
+        return optional != null && (optional.expirationsMs != null || optional.duesMs != null);
+    }
+
+    /** Increments the delivery count of a message that is being requeued. */
+    public void countDelivery(int index) {
+        setTraits(index, QueueEntryAttributes.countDelivery(traitsWithState(index)));
+    }
+
+    /** Updates an entry whose message was moved, and may now be shared by fewer queues. */
+    public void relocate(int index, long position, int shares) {
+        boolean isLive = !isGone(index);
+        retainedBytes -= isLive ? share(index) : 0;
+        setPosition(index, position);
+        int moved = QueueEntryAttributes.of(
+                shares, QueueEntryAttributes.isSpilled(traitsWithState(index)), deliveryCount(index));
+        setTraits(index, QueueEntryAttributes.withState(moved, state(index)));
+        retainedBytes += isLive ? share(index) : 0;
+    }
+
+    /** How often the message has been delivered and requeued. */
+    public int deliveryCount(int index) {
+        return QueueEntryAttributes.deliveryCount(traitsWithState(index));
+    }
+
+    /** See {@link QueueEntryAttributes}. */
+    public int traits(int index) {
+        return QueueEntryAttributes.withoutState(traitsWithState(index));
+    }
+
+    /** Journal bytes retained by this entry: see {@link QueueEntryAttributes#share}. */
+    public int share(int index) {
+        return QueueEntryAttributes.share(length(index), traitsWithState(index));
+    }
+
+    /** The message number, assigned by the broker. */
+    public long number(int index) {
+        return fields[index * FIELDS];
+    }
+
+    /** The message's journal position or, if negative, the complement of its memory handle. */
+    public long position(int index) {
+        return fields[index * FIELDS + POSITION];
+    }
+
+    /** Length of the encoded message. */
+    public int length(int index) {
+        return (int) (fields[index * FIELDS + REST] >>> Integer.SIZE);
+    }
+
+    /** The expiration time, or 0 for never. */
+    public long expirationMs(int index) {
+        return optional == null || optional.expirationsMs == null ? 0 : optional.expirationsMs[index];
+    }
+
+    /** Whether the message has expired. */
+    public boolean isExpired(int index, long nowMs) {
+        long expirationMs = expirationMs(index);
+        return expirationMs != 0 && expirationMs <= nowMs;
+    }
+
+    /** The message's group: see {@link MessageGroupKey}. */
+    public long group(int index) {
+        return optional == null || optional.groups == null ? MessageGroupKey.NONE : optional.groups[index];
+    }
+
+    void setGroup(int index, long group) {
+        if (group != group(index)) {
+            if (optional().groups == null) {
+                optional.groups = new long[capacity()];
+            }
+            optional.groups[index] = group;
+        }
+    }
+
+    /** Blocks the group of an in-flight message until the XA branch that consumed the message completes. */
+    public void holdGroup(int index) {
+        lane.hold(this, index);
+    }
+
+    /** Undoes {@link #holdGroup} if the group's owner belongs to this session, which has resumed the XA branch. */
+    public void resumeGroup(int index, Object session) {
+        lane.resume(this, index, session);
+    }
+
+    /** The earliest delivery time, or 0 if the message is not delayed. */
+    public long dueMs(int index) {
+        return state(index) == QueueEntryState.DELAYED ? optional.duesMs[index] : 0;
+    }
+}

@@ -1,0 +1,18 @@
+package io.epona.broker.message.queue;
+
+/** Decides which messages of a queue a consumer accepts. The result for a message never changes. */
+@FunctionalInterface
+public interface QueueEntryFilter {
+    /** Whether the consumer accepts this message. */
+    boolean matches(QueueEntryChunk chunk, int index);
+
+    /** Returns false if the message can be ruled out without reading it. */
+    default boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
+        return true;
+    }
+
+    /** The cost of evaluating the filter, on top of reading the message, in {@link QueueScanBudget} units. */
+    default int cost() {
+        return 0;
+    }
+}

@@ -1,0 +1,94 @@
+package io.epona.broker.message.queue;
+
+/** An {@link QueueEntryObserver}'s view of a queue: entries are scanned once, in small batches, and looked up by number. */
+public final class QueueObserverView {
+    private final MessageQueue queue;
+    private QueueEntryChunk foundChunk;
+    private int foundIndex;
+
+    /** Replaces the queue's observer. All entries count as not scanned. */
+    public QueueObserverView(MessageQueue queue, QueueEntryObserver observer) {
+        this.queue = queue;
+        release(queue);
+        queue.observer = observer;
+    }
+
+    /** The observer of a queue, null if it has none. */
+    public static QueueEntryObserver observerOf(MessageQueue queue) {
+        return queue.observer;
+    }
+
+    /** Whether a queue has an observer that {@linkplain QueueEntryObserver#blocksDispatch blocks its dispatch}. */
+    public static boolean isBlocked(MessageQueue queue) {
+        return queue.observer != null && !queue.isDiscarded() && queue.observer.blocksDispatch();
+    }
+
+    /** Removes a queue's observer. */
+    public static void release(MessageQueue queue) {
+        queue.observer = null;
+        for (QueuePriorityLane lane : queue.lanes) {
+            if (lane != null) {
+                lane.observe(null, 0);
+            }
+        }
+    }
+
+    /**
+     * Visits entries that have not been scanned. The visitor must not change the queue.
+     *
+     * @return how many were scanned, including removed ones; less than the limit if none is left
+     */
+    public int scan(int limit, QueueEntryVisitor visitor) {
+        int count = 0;
+        for (QueuePriorityLane lane : queue.lanes) {
+            if (lane != null && count < limit) {
+                count += scan(lane, limit - count, visitor);
+            }
+        }
+        return count;
+    }
+
+    private int scan(QueuePriorityLane lane, int limit, QueueEntryVisitor visitor) {
+        int count = 0;
+        QueueEntryChunk chunk = lane.chunks().chunkAt(lane.observedNumber());
+        int index = chunk == null ? 0 : chunk.indexAfter(lane.observedNumber());
+        while (chunk != null && count < limit) {
+            if (index == chunk.size()) {
+                chunk = lane.chunks().chunkAfter(chunk.lastNumber());
+                index = 0;
+                continue;
+            }
+            lane.observe(queue.observer, chunk.number(index));
+            if (!chunk.isGone(index)) {
+                visitor.onEntry(chunk, index);
+            }
+            index++;
+            count++;
+        }
+        return count;
+    }
+
+    /** Whether the message with this number is in the queue; {@link #chunk} and {@link #index} then identify it. */
+    public boolean find(long number) {
+        for (QueuePriorityLane lane : queue.lanes) {
+            QueueEntryChunk chunk = lane == null ? null : lane.chunks().chunkAt(number);
+            int index = chunk == null ? -1 : chunk.indexOf(number);
+            if (index >= 0 && !chunk.isGone(index)) {
+                foundChunk = chunk;
+                foundIndex = index;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The chunk of the entry that was found last. */
+    public QueueEntryChunk chunk() {
+        return foundChunk;
+    }
+
+    /** Its index in that chunk. */
+    public int index() {
+        return foundIndex;
+    }
+}

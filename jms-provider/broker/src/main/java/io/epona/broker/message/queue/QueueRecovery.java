@@ -1,0 +1,165 @@
+package io.epona.broker.message.queue;
+
+/** Rebuilds one queue from journal records, which may be replayed out of message order and more than once. */
+public final class QueueRecovery {
+    private final MessageQueue queue;
+    /** Whether any restored message belongs to a group. */
+    private boolean isGrouped;
+
+    private long recoveredCount;
+
+    QueueRecovery(MessageQueue queue) {
+        this.queue = queue;
+    }
+
+    /** The number of messages in the queue when recovery finished. */
+    long recoveredCount() {
+        return recoveredCount;
+    }
+
+    /** Sets the group of a message that has been restored. */
+    public void restoreGroup(long messageNumber, int priority, long group) {
+        isGrouped = true;
+        queue.visit(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
+    }
+
+    /**
+     * Adds a message with any number, or overwrites its entry. {@link #finishRecovery} must follow before the queue is
+     * used for anything but recovery.
+     */
+    public void restore(
+            long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
+        if (restore(queue.lane(priority), messageNumber, position, length, expirationMs, dueMs, traits)) {
+            queue.messageCount++;
+            queue.byteCount += length;
+        }
+    }
+
+    /** @return whether the message was absent */
+    private boolean restore(
+            QueuePriorityLane lane, long number, long position, int length, long expirationMs, long dueMs, int traits) {
+        if (lane.last() == null || number > lane.last().lastNumber()) {
+            lane.append(number, position, length, expirationMs, dueMs, traits);
+            return true;
+        }
+        int at = lane.chunks().indexAtOrBefore(number);
+        if (at < 0) {
+            // A chunk's first number never decreases: a running checkpoint would consider the chunk written.
+            lane.addChunk(++at, new QueueEntryChunk(lane));
+        }
+        QueueEntryChunk chunk = lane.chunks().get(at);
+        int index = chunk.indexOf(number);
+        if (index >= 0) {
+            return replace(chunk, index, position, length, expirationMs, dueMs, traits);
+        }
+        chunk = makeRoom(lane, at, number);
+        index = chunk.indexAfter(number);
+        chunk.insert(index, number, position, length, expirationMs, traits);
+        if (dueMs != 0) {
+            chunk.delay(index, dueMs);
+        }
+        return true;
+    }
+
+    /** @return whether the entry had been removed */
+    private static boolean replace(
+            QueueEntryChunk chunk, int index, long position, int length, long expirationMs, long dueMs, int traits) {
+        boolean wasGone = chunk.isGone(index);
+        if (wasGone) {
+            // A seek has restored the message, so it starts afresh.
+            chunk.setExpiration(index, expirationMs);
+        }
+        int deliveryCount =
+                Math.max(wasGone ? 0 : chunk.deliveryCount(index), QueueEntryAttributes.deliveryCount(traits));
+        chunk.overwrite(index, position, length, QueueEntryAttributes.withDeliveryCount(traits, deliveryCount));
+        if (dueMs != 0) {
+            chunk.delay(index, dueMs);
+        }
+        return wasGone;
+    }
+
+    /** Frees a slot in the chunk at an index, or splits it. Returns the chunk into which the number belongs. */
+    private QueueEntryChunk makeRoom(QueuePriorityLane lane, int at, long number) {
+        QueueEntryChunk chunk = lane.chunks().get(at);
+        chunk.resetSlots();
+        if (lane.isFull(chunk) && chunk.liveCount() < chunk.size() - 1) {
+            lane.compact(chunk);
+            chunk.resetSlots();
+        }
+        if (!lane.isFull(chunk)) {
+            return chunk;
+        }
+        QueueEntryChunk upper = chunk.split();
+        lane.addChunk(at + 1, upper);
+        if (chunk.isScheduled()) {
+            QueueEntryDeadlines.schedule(queue.deadlines, upper);
+        }
+        return number > upper.firstNumber() ? upper : chunk;
+    }
+
+    /** Restores the delivery count and, unless 0, the redelivery time of a requeued message, if it is present. */
+    public void restoreRequeued(long messageNumber, int deliveryCount, long dueMs) {
+        QueuePriorityLane lane = queue.laneOf(messageNumber);
+        if (lane != null) {
+            QueueEntryChunk chunk = lane.foundChunk();
+            int index = lane.foundIndex();
+            int traits = QueueEntryAttributes.withDeliveryCount(chunk.traits(index), deliveryCount);
+            chunk.overwrite(index, chunk.position(index), chunk.length(index), traits);
+            if (dueMs != 0) {
+                chunk.delay(index, dueMs);
+            }
+        }
+    }
+
+    /** Removes the message with this number, if it is present. Indexes of other entries may change. */
+    public void removeNumber(long messageNumber) {
+        QueuePriorityLane lane = queue.laneOf(messageNumber);
+        if (lane != null) {
+            queue.removeEntry(lane.foundChunk(), lane.foundIndex());
+            queue.compactor.run();
+        }
+    }
+
+    /** Takes over the entries that were recovered for this queue before its name was known. */
+    public void adopt(MessageQueue nameless) {
+        nameless.compactor.compactAllBut(0);
+        System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
+        for (QueuePriorityLane lane : queue.lanes) {
+            if (lane != null) {
+                lane.moveTo(queue, queue.deadlines, queue.compactor);
+            }
+        }
+        queue.messageCount = nameless.messageCount;
+        queue.byteCount = nameless.byteCount;
+        isGrouped = nameless.recovery().isGrouped;
+        nameless.awaitedHolders().all().forEach(queue.awaitedHolders()::add);
+    }
+
+    /** Ends recovery: makes due messages ready, counts the delayed ones, and rebuilds the group table. */
+    public void finishRecovery(long nowMs) {
+        queue.shrinkIfIdle();
+        recoveredCount = queue.messageCount;
+        queue.delayedCount = 0;
+        for (QueuePriorityLane lane : queue.lanes) {
+            if (lane != null) {
+                lane.rewind();
+                lane.chunks().forEach(chunk -> releaseDue(chunk, nowMs));
+            }
+        }
+        if (isGrouped && queue.messageCount > 0) {
+            queue.forEach(MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue::wake)::restore);
+        }
+    }
+
+    private void releaseDue(QueueEntryChunk chunk, long nowMs) {
+        for (int i = 0; i < chunk.size() && chunk.mayHaveDeadlines(); i++) {
+            boolean isDue = chunk.dueMs(i) <= nowMs && !QueueEntryDeadlines.isAwaitingDeadLetter(chunk, i);
+            if (chunk.state(i) == QueueEntryState.DELAYED && isDue) {
+                chunk.changeState(i, QueueEntryState.READY);
+            } else if (chunk.state(i) == QueueEntryState.DELAYED) {
+                queue.delayedCount++;
+            }
+        }
+        QueueEntryDeadlines.schedule(queue.deadlines, chunk);
+    }
+}

@@ -1,0 +1,154 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.collections.MessageNumberRanges;
+import java.util.function.LongPredicate;
+
+/**
+ * A selective consumer's position in one lane. The cursor has examined every message up to a number, and none of those
+ * that are ready matches, except for messages requeued since. Their numbers are noted, and they are examined
+ * again.
+ */
+final class SelectorPriorityCursor {
+    private final QueuePriorityLane lane;
+    private final QueueEntryFilter filter;
+    private final LongPredicate isFree;
+    private final MessageNumberRanges returned = new MessageNumberRanges();
+    /** Matching messages that were skipped because their groups were busy; null until the first one. */
+    private BusyGroupSkippedMessages skipped;
+
+    /** The next entry to examine. The chunk is null if it has to be looked up. */
+    private QueueEntryChunk chunk;
+
+    private int index;
+    private long lastScannedNumber;
+    private QueueEntryChunk foundChunk;
+    private int foundIndex;
+
+    /** @param isFree tests by group key whether the consumer may receive more of a group */
+    SelectorPriorityCursor(QueuePriorityLane lane, QueueEntryFilter filter, LongPredicate isFree) {
+        this.lane = lane;
+        this.filter = filter;
+        this.isFree = isFree;
+    }
+
+    QueuePriorityLane lane() {
+        return lane;
+    }
+
+    /** Called when a message becomes ready again. The cursor reaches messages ahead of it anyway. */
+    void onReturned(long number) {
+        if (number <= lastScannedNumber) {
+            returned.add(number);
+        }
+    }
+
+    /**
+     * Finds the next message that matches and may be delivered; {@link #foundChunk()} and {@link #foundIndex()} then
+     * identify it, and the caller must deliver it. If there is none, the turn records why.
+     */
+    boolean find(QueueDispatchTurn turn) {
+        while (lane.findReadyIn(returned)) {
+            if (isStopped(turn) || isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
+                return false;
+            }
+            returned.removeThrough(returned.first());
+            turn.budget().chargeEntry();
+            if (isWanted(turn, lane.foundChunk(), lane.foundIndex()) && isGroupAvailable()) {
+                return true;
+            }
+        }
+        while (hasNext()) {
+            if (isStopped(turn)) {
+                return false;
+            } else if (isHidden(turn, chunk, index)) {
+                return false;
+            }
+            lastScannedNumber = chunk.number(index);
+            turn.budget().chargeEntry();
+            if (isWanted(turn, chunk, index++) && isGroupAvailable()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the found message's group is available. If not, the message is revisited once it is. */
+    private boolean isGroupAvailable() {
+        long key = MessageGroupKey.key(foundChunk.group(foundIndex));
+        if (key == MessageGroupKey.NONE) {
+            return true;
+        }
+        long number = foundChunk.number(foundIndex);
+        long first = skipped == null ? 0 : skipped.first(key);
+        if ((first == 0 || number <= first) && isFree.test(key)) {
+            if (first == number) {
+                skipped.remove(key, number);
+            }
+            return true;
+        }
+        if (skipped == null) {
+            skipped = new BusyGroupSkippedMessages(lane::isReady);
+        }
+        skipped.add(key, number);
+        return false;
+    }
+
+    /** As {@link QueuePriorityLane#offerSkipped}. */
+    boolean offerSkipped(long key) {
+        long number = skipped == null ? 0 : skipped.first(key);
+        if (number != 0) {
+            returned.add(number);
+        }
+        return number != 0;
+    }
+
+    private static boolean isStopped(QueueDispatchTurn turn) {
+        if (turn.isOver() || turn.budget().isSpent()) {
+            turn.noteUnfinished();
+            return true;
+        }
+        return false;
+    }
+
+    /** Whether a message is ready but not durable yet. */
+    private static boolean isHidden(QueueDispatchTurn turn, QueueEntryChunk candidate, int at) {
+        boolean isHidden = isReady(candidate, at) && turn.hides(candidate, at);
+        if (isHidden) {
+            turn.noteHidden();
+        }
+        return isHidden;
+    }
+
+    private static boolean isReady(QueueEntryChunk chunk, int index) {
+        return chunk.state(index) == QueueEntryState.READY;
+    }
+
+    private boolean hasNext() {
+        // Since the last call, the chunk may have grown, or may have been compacted, dropped or reused.
+        if (chunk == null || index == 0 || index >= chunk.size() || chunk.number(index - 1) != lastScannedNumber) {
+            chunk = lane.chunks().chunkBeyond(lastScannedNumber);
+            index = chunk == null ? 0 : chunk.indexAfter(lastScannedNumber);
+        }
+        return chunk != null;
+    }
+
+    private boolean isWanted(QueueDispatchTurn turn, QueueEntryChunk candidate, int at) {
+        if (!isReady(candidate, at)
+                || turn.dropIfExpired(candidate, at)
+                || !filter.mayMatch(candidate, at, turn.budget())) {
+            return false;
+        }
+        turn.budget().chargeMessage(candidate.length(at), filter.cost());
+        foundChunk = candidate;
+        foundIndex = at;
+        return filter.matches(candidate, at);
+    }
+
+    QueueEntryChunk foundChunk() {
+        return foundChunk;
+    }
+
+    int foundIndex() {
+        return foundIndex;
+    }
+}

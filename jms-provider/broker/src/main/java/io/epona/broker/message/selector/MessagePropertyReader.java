@@ -1,0 +1,28 @@
+package io.epona.broker.message.selector;
+
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import java.util.List;
+
+/** Reads one property of messages. Not thread-safe. */
+public final class MessagePropertyReader {
+    private final NamedPropertyDecoder properties;
+
+    /** @param name the property name */
+    public MessagePropertyReader(String name) {
+        properties = new NamedPropertyDecoder(List.of(name));
+    }
+
+    /** The value as text, null if there is none. */
+    public String valueOf(EncodedMessage message) {
+        try {
+            properties.read(
+                    message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
+        } catch (IndexOutOfBoundsException e) {
+            // The properties are malformed, so none can be read.
+            return null;
+        }
+        Object value = properties.value(0).toObject();
+        return value == null ? null : value.toString();
+    }
+}

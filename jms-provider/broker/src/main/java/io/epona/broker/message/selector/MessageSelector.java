@@ -1,0 +1,77 @@
+package io.epona.broker.message.selector;
+
+import java.util.List;
+import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
+
+/**
+ * A JMS message selector: a condition on header fields and properties. Evaluation allocates nothing and never reads the
+ * body.
+ *
+ * <p>Arithmetic and numeric comparison follow Java. Properties are never converted: a string is neither equal nor
+ * unequal to a number. Integer division by zero and arithmetic on non-numbers yield null. JMSXDeliveryCount is null
+ * too, because it is set on delivery.
+ */
+public final class MessageSelector {
+    /** The maximum length in characters. The UTF-8 form must also fit its frame field. */
+    public static final int MAX_LENGTH = 65_534;
+
+    private final String text;
+    private final SelectorExpression condition;
+    private final SelectorFieldReader message;
+    private final SelectorValue result = new SelectorValue();
+
+    private MessageSelector(String text, SelectorExpression condition, SelectorFieldReader message) {
+        this.text = text;
+        this.condition = condition;
+        this.message = message;
+    }
+
+    /**
+     * Parses a selector.
+     *
+     * @param text must not be empty; the caller handles the absence of a selector
+     * @throws SelectorSyntaxException if it is invalid, longer than {@link #MAX_LENGTH}, or nested too deeply
+     */
+    public static MessageSelector parse(String text) throws SelectorSyntaxException {
+        if (text.length() > MAX_LENGTH) {
+            throw new SelectorSyntaxException(
+                    MAX_LENGTH + 1, "selector too long: length=" + text.length() + " limit=" + MAX_LENGTH);
+        }
+        SelectorParser parser = new SelectorParser(text);
+        SelectorExpression condition = parser.parse();
+        return new MessageSelector(text, condition, new SelectorFieldReader(parser.propertyNames()));
+    }
+
+    /** The source text. */
+    public String text() {
+        return text;
+    }
+
+    /**
+     * Necessary conditions for a match: a matching message satisfies at least one equality of every list. Empty if none
+     * can be derived.
+     *
+     * @param isUseful whether the caller can use conditions on a field
+     */
+    public List<List<SelectorEqualityCondition>> requiredEqualities(Predicate<String> isUseful) {
+        return condition.requiredEqualities(isUseful);
+    }
+
+    /** Whether an encoded message matches. False if the result is unknown or the properties are malformed. */
+    public boolean matches(DirectBuffer buffer, int offset, int length) {
+        try {
+            message.wrap(buffer, offset, length);
+            condition.evaluate(message, result);
+            return result.isTrue();
+        } catch (IndexOutOfBoundsException e) {
+            // The message is malformed, so it matches no selector.
+            return false;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,32 @@
+package io.epona.broker.message.selector;
+
+import java.util.List;
+
+/** A chain of arithmetic operators of equal precedence, applied from left to right. */
+final class SelectorArithmeticExpression implements SelectorExpression {
+    private final SelectorExpression first;
+    private final ArithmeticStep[] steps;
+    private final SelectorValue operand = new SelectorValue();
+
+    /** An operator and its right operand. */
+    record ArithmeticStep(SelectorArithmeticOperator operator, SelectorExpression operand) {}
+
+    SelectorArithmeticExpression(SelectorExpression first, List<ArithmeticStep> steps) {
+        this.first = first;
+        this.steps = steps.toArray(new ArithmeticStep[0]);
+    }
+
+    @Override
+    public void evaluate(SelectorFieldReader message, SelectorValue result) {
+        first.evaluate(message, result);
+        for (ArithmeticStep step : steps) {
+            step.operand().evaluate(message, operand);
+            step.operator().apply(result, operand);
+        }
+    }
+
+    @Override
+    public SelectorStaticType type() {
+        return SelectorStaticType.NUMBER;
+    }
+}

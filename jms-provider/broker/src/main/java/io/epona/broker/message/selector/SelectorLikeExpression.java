@@ -1,0 +1,18 @@
+package io.epona.broker.message.selector;
+
+/** {@code [NOT] LIKE}: unknown if the field is null, false if it is not a string. */
+record SelectorLikeExpression(SelectorFieldReference field, SelectorLikePattern pattern, boolean isNegated)
+        implements SelectorExpression {
+    @Override
+    public void evaluate(SelectorFieldReader message, SelectorValue result) {
+        field.evaluate(message, result);
+        if (!result.isNull()) {
+            result.setBoolean(result.type() == SelectorValueType.TEXT && pattern.matches(result) != isNegated);
+        }
+    }
+
+    @Override
+    public SelectorStaticType type() {
+        return SelectorStaticType.BOOLEAN;
+    }
+}

@@ -1,0 +1,19 @@
+package io.epona.broker.message.selector;
+
+/** {@code NOT}: unknown if the operand is unknown or not boolean. */
+record SelectorNotExpression(SelectorExpression operand) implements SelectorExpression {
+    @Override
+    public void evaluate(SelectorFieldReader message, SelectorValue result) {
+        operand.evaluate(message, result);
+        if (result.type() == SelectorValueType.BOOLEAN) {
+            result.setBoolean(result.isFalse());
+        } else {
+            result.setNull();
+        }
+    }
+
+    @Override
+    public SelectorStaticType type() {
+        return SelectorStaticType.BOOLEAN;
+    }
+}

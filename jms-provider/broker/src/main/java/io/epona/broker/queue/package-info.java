@@ -1,6 +1,0 @@
-/**
- * The in-memory state of each JMS queue and subscription, and dispatch to its consumers. Start at {@link
- * io.epona.broker.queue.MessageQueue}. Confined to the broker's event loop, and independent of the journal, the wire
- * protocol and the clients.
- */
-package io.epona.broker.queue;

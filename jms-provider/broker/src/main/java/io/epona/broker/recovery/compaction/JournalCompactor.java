@@ -1,0 +1,332 @@
+package io.epona.broker.recovery.compaction;
+
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.destination.delivery.MessageRelocator;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.effect.VerifyingJournalCursor;
+import io.epona.broker.storage.effect.VerifyingJournalCursor.StepResult;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionStore;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.timing.FlightRecorderDetector;
+import io.epona.logging.AsyncLogger;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
+ * data, after copying the live data to the end. Works in short steps between frames.
+ *
+ * <p>The remaining log must suffice to recover without a checkpoint. So besides copying the segment's messages,
+ * compaction rewrites the other state recorded there: destinations, subscriptions, producer sequences, and the
+ * connections that may hold unacknowledged messages. Retained messages count like live data, and are {@linkplain HistoryArchiver archived}.
+ */
+public final class JournalCompactor {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCompactor.class);
+
+    /** The log may grow to this multiple of its live data, plus one segment. */
+    private static final int LENGTH_FACTOR = 2;
+
+    /** State to rewrite counts as large if it exceeds this fraction of a segment. */
+    private static final int LARGE_STATE_DIVISOR = 64;
+
+    /** The extra segments allowed if that state is large, so that it is rewritten less often. */
+    private static final int LARGE_STATE_EXTRA_SEGMENTS = 8;
+
+    /** Compaction copies at this multiple of the incoming rate, so that it catches up however much is live. */
+    private static final int RATE_FACTOR = 2;
+
+    /** The bounds of one step: the copies should not noticeably prolong the fsync that includes them. */
+    private static final int MIN_STEP_LENGTH = 64 * 1024;
+
+    private static final int MAX_STEP_LENGTH = 1024 * 1024;
+
+    /** How many bytes of the segment one step scans. */
+    private static final int SCAN_LENGTH = 1024 * 1024;
+
+    /** How many items of state other than messages one step rewrites. */
+    private static final int REWRITE_LIMIT = 1_000;
+
+    /** Compaction pauses while more than this many bytes are not yet durable. */
+    private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
+
+    /** How long compaction pauses after finding too little disk space. */
+    private static final long ROOM_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Journal journal;
+    private final SegmentMessageNumberRanges segments;
+    private final PendingCorruptionReports reports;
+    private final LargeTransactionStore largeTransactions;
+    private final SentMessageRouter router;
+    private final DestinationRegistry destinations;
+    private final List<JournaledState> recorded;
+    private final JournalRetention retained;
+    private final LongSupplier nanoTime;
+    private final JournalEffectWriter effects;
+    private final MessageRelocator relocator;
+    /** The damaged positions in the segment. */
+    private final LongArrayList damaged = new LongArrayList();
+
+    private final CompactedStateSizeTracker rewritten = new CompactedStateSizeTracker();
+
+    private VerifyingJournalCursor cursor;
+    private JournalCompactionEvent event;
+    private long segmentEnd;
+
+    /** The bytes appended for this segment so far. */
+    private long copiedLength;
+    /** The end of the log when a segment was last dropped. */
+    private long droppedPosition;
+
+    private long seenAppended;
+    private long seenLive;
+    private boolean isSuspended;
+    /** Whether only damaged messages remain in the segment. */
+    private boolean isAwaitingQuarantine;
+
+    private long reportedNs;
+    /** Since when the disk has lacked space for the next copy, which is larger than a segment; 0 if it has space. */
+    private long outOfRoomNs;
+
+    /**
+     * Created after recovery.
+     *
+     * @param recorded all journaled state other than messages
+     * @param retained the part of the log that is kept although it is not live
+     */
+    public JournalCompactor(
+            Journal journal,
+            BrokerState state,
+            List<JournaledState> recorded,
+            JournalRetention retained,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.retained = retained;
+        this.journal = journal;
+        this.segments = state.history().segments();
+        this.reports = state.damage();
+        this.largeTransactions = state.large();
+        this.router = state.publisher();
+        this.destinations = state.destinations();
+        this.recorded = recorded;
+        effects = state.effects();
+        relocator = new MessageRelocator(router, state.effects(), state.references(), state.origins());
+        seenAppended = journal.appendPosition();
+        seenLive = journal.liveLength();
+    }
+
+    /**
+     * Performs one step if there is work.
+     *
+     * @return whether another step should follow
+     */
+    public boolean step() {
+        segments.markNewSegment(effects);
+        if (isSuspended || isOutOfRoom() || journal.appendPosition() - journal.durablePosition() > BACKLOG_LIMIT) {
+            return false;
+        }
+        int limit = stepLength();
+        // A reader may have pinned the segment since its compaction began.
+        if (cursor == null ? !begin() : retained.start() < segmentEnd) {
+            return false;
+        }
+        try {
+            long before = journal.appendPosition();
+            boolean isDone = copyLiveMessages(before + limit)
+                    && retained.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
+                    && rewriteState();
+            copiedLength += journal.appendPosition() - before;
+            if (event != null) {
+                event.addCopied(journal.appendPosition() - before);
+            }
+            if (isDone) {
+                drop();
+            }
+            seenAppended += journal.appendPosition() - before;
+        } catch (JournalFailedException e) {
+            // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
+            isSuspended = true;
+            LOGGER.error(
+                    "compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
+        }
+        return !isSuspended && !isAwaitingQuarantine && outOfRoomNs == 0 && (cursor != null || isNeeded());
+    }
+
+    private boolean isOutOfRoom() {
+        if (outOfRoomNs != 0 && nanoTime.getAsLong() - outOfRoomNs >= ROOM_PAUSE_NS) {
+            outOfRoomNs = 0;
+        }
+        return outOfRoomNs != 0;
+    }
+
+    /** Whether the disk has space for a copy of this size. */
+    private boolean hasRoomFor(long length) {
+        if (!journal.hasRoomFor(length)) {
+            // Never 0, which means that there is space.
+            outOfRoomNs = nanoTime.getAsLong() | 1;
+        }
+        return outOfRoomNs == 0;
+    }
+
+    /** A multiple of the bytes appended and freed since the last step. */
+    private int stepLength() {
+        long incoming = journal.appendPosition() - seenAppended;
+        long freed = Math.max(0, seenLive + incoming - journal.liveLength());
+        seenAppended = journal.appendPosition();
+        seenLive = journal.liveLength();
+        return (int) Math.max(MIN_STEP_LENGTH, Math.min(MAX_STEP_LENGTH, RATE_FACTOR * (incoming + freed)));
+    }
+
+    private boolean isNeeded() {
+        boolean hasOldSegment = journal.oldestEndPosition() != journal.oldestPosition()
+                && journal.oldestEndPosition() <= journal.durablePosition();
+        if (!hasOldSegment) {
+            return false;
+        }
+        long retainedStart = retained.start();
+        if (journal.oldestEndPosition() > retainedStart) {
+            return false;
+        }
+        // Dropping a segment rewrites its destinations, consumers, producers and branches. If there are many,
+        // compaction would keep creating work for itself; with 50,000 queues, more work than their messages cause.
+        long stateLength = Math.max(recordedLength(), rewritten.length());
+        boolean isStateLarge = stateLength > journal.segmentLength() / LARGE_STATE_DIVISOR;
+        long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
+        long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + retained.length() + stateLength) + spareLength;
+        boolean isFree = !isStateLarge && !journal.isOldestRetained() && !retained.isInOldest();
+        return isFree || retainedStart - journal.oldestPosition() > lengthLimit;
+    }
+
+    /** An estimate of the bytes that it takes to rewrite all state other than messages. */
+    private long recordedLength() {
+        long length = 0;
+        for (int i = 0; i < recorded.size(); i++) {
+            length += recorded.get(i).recordedLength();
+        }
+        return length;
+    }
+
+    private boolean begin() {
+        // On a full disk, the next segment's copies need the space of the last dropped one, which is freed once its
+        // copies are synced.
+        if (!isNeeded() || journal.isFull() && journal.syncedPosition() < droppedPosition) {
+            return false;
+        }
+        event = FlightRecorderDetector.isOn() ? JournalCompactionEvent.begun() : null;
+        segmentEnd = journal.oldestEndPosition();
+        long start = journal.isOldestRetained() ? journal.oldestPosition() : segmentEnd;
+        cursor = new VerifyingJournalCursor(journal.cursor(start, segmentEnd));
+        damaged.clear();
+        copiedLength = 0;
+        return true;
+    }
+
+    /** @return whether the segment has no live messages left */
+    private boolean copyLiveMessages(long appendLimit) {
+        long walkLimit = cursor.position() + SCAN_LENGTH;
+        isAwaitingQuarantine = false;
+        while (journal.isOldestRetained()) {
+            if (cursor.position() >= walkLimit || journal.appendPosition() >= appendLimit) {
+                return false;
+            }
+            StepResult found = cursor.next();
+            if (found == StepResult.END) {
+                awaitQuarantine();
+                return false;
+            } else if (found.isDamage()) {
+                damaged.addLong(cursor.start());
+                reports.report(cursor.start());
+            } else if (found == StepResult.MESSAGE && !relocate(cursor.message())) {
+                cursor = new VerifyingJournalCursor(journal.cursor(cursor.start(), segmentEnd));
+                return false;
+            }
+            // Other live state is rewritten before the segment is dropped.
+        }
+        return true;
+    }
+
+    /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported repeatedly. */
+    private void awaitQuarantine() {
+        if (damaged.isEmpty()) {
+            throw new JournalFailedException(
+                    "segment is still referenced, but no live message was found in it: end=" + segmentEnd);
+        }
+        isAwaitingQuarantine = true;
+        if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
+            reportedNs = nanoTime.getAsLong();
+            damaged.forEachOrderedLong(reports::report);
+        }
+    }
+
+    /** @return false if the disk has no space for the copy */
+    private boolean relocate(JournalMessageRecord stored) {
+        if (stored.isBatch()) {
+            relocator.relocateBatch(stored, cursor.start());
+            return true;
+        }
+        StoredMessage message = stored.stored();
+        long number = stored.number();
+        if (stored.transaction() != 0) {
+            LargeTransaction open = largeTransactions.find(stored.transaction());
+            if (open != null) {
+                boolean hasRoom = hasRoomFor(stored.length());
+                if (hasRoom) {
+                    largeTransactions.relocate(open, stored, router.priorityOf(message), cursor.start());
+                }
+                return hasRoom;
+            }
+            long shift = largeTransactions.shift(stored.transaction());
+            if (shift < 0) {
+                return true;
+            }
+            number += shift;
+        }
+        if (!relocator.find(number, message, cursor.start())) {
+            return true;
+        } else if (!hasRoomFor(stored.length())) {
+            return false;
+        }
+        relocator.relocateFound(number, message, stored.isSpilled());
+        return true;
+    }
+
+    /** @return whether all state recorded only in this segment has been rewritten */
+    private boolean rewriteState() {
+        if (!hasRoomFor(recordedLength())) {
+            return false;
+        }
+        long start = journal.appendPosition();
+        boolean isDone = true;
+        for (int i = 0; i < recorded.size() && isDone; i++) {
+            isDone = recorded.get(i).rewriteBefore(segmentEnd, effects, REWRITE_LIMIT);
+        }
+        rewritten.add(start, journal.appendPosition());
+        return isDone;
+    }
+
+    private void drop() {
+        effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
+        ExpectedJournalStart.write(journal, effects.format().active(), segmentEnd);
+        journal.dropBefore(segmentEnd);
+        recorded.forEach(part -> part.forgetBefore(segmentEnd));
+        rewritten.forgetBefore(segmentEnd);
+        droppedPosition = journal.appendPosition();
+        cursor = null;
+        if (event != null) {
+            event.end(journal.logLength());
+        }
+    }
+}

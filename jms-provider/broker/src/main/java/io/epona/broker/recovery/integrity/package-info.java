@@ -1,0 +1,2 @@
+/** Finds damaged messages in the log, and moves them out of their queues into the quarantine queue. */
+package io.epona.broker.recovery.integrity;

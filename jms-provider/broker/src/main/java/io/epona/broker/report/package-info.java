@@ -1,5 +1,0 @@
-/**
- * The framework for monitoring reports: a {@link io.epona.broker.report.Report} fills a {@link
- * io.epona.broker.report.ReportPageBuilder} on the event loop, a few rows at a time.
- */
-package io.epona.broker.report;

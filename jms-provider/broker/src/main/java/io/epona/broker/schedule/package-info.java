@@ -1,2 +1,0 @@
-/** Cron schedules that send messages. Event loop only, except for the immutable types. */
-package io.epona.broker.schedule;

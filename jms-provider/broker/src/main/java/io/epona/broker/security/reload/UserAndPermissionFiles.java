@@ -1,0 +1,105 @@
+package io.epona.broker.security.reload;
+
+import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.User;
+import io.epona.broker.users.Users;
+import io.epona.broker.users.UsersFile;
+import io.epona.logging.AsyncLogger;
+import io.epona.logging.FileErrors;
+import io.epona.protocol.text.TextLineReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The users file and the permissions file of a broker. Any thread.
+ *
+ * @param rights null if there is no permissions file
+ */
+public record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymousAllowed) {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(UserAndPermissionFiles.class);
+
+    /**
+     * Empty if the broker has no users file.
+     *
+     * @throws IllegalArgumentException if other settings need one
+     */
+    public static Optional<UserAndPermissionFiles> of(Optional<Path> users, Path rights, Optional<Boolean> anonymous) {
+        if (users.isEmpty() && anonymous.equals(Optional.of(false))) {
+            throw new IllegalArgumentException("no client could connect: anonymous=false and no users file");
+        } else if (users.isEmpty() && rights != null) {
+            throw new IllegalArgumentException("a permissions file requires a users file: rights=" + rights);
+        }
+        return users
+                .map(file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false)));
+    }
+
+    /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */
+    List<Object> stamp() {
+        List<Object> stamp = new ArrayList<>();
+        for (Path file : rights == null ? List.of(users) : List.of(users, rights)) {
+            try {
+                BasicFileAttributes about = Files.readAttributes(file, BasicFileAttributes.class);
+                stamp.addAll(List.of(
+                        about.lastModifiedTime(),
+                        about.size(),
+                        String.valueOf(about.fileKey()),
+                        Files.isReadable(file)));
+            } catch (IOException e) {
+                stamp.add(e.getClass());
+            }
+        }
+        return stamp;
+    }
+
+    /**
+     * @param former what is in force; {@link Users#none} at startup
+     * @throws IllegalArgumentException if a file is unreadable, invalid or truncated; the message names the file and line
+     */
+    Users read(Users former) {
+        try {
+            List<User> all = UsersFile.read(users);
+            if (all.isEmpty()) {
+                rejectTruncation(users, !former.all().isEmpty());
+                LOGGER.warn("users file has no users, so nobody can log in: file={}", users);
+            }
+            if (UsersFile.isReadableByOthers(users)) {
+                LOGGER.warn("users file is world-readable, which allows password guessing: file={}", users);
+            }
+            return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all, former));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "users file cannot be read: file=" + users + " cause=" + FileErrors.describe(e), e);
+        }
+    }
+
+    /** A blank file is what a failed copy, a redirection or a full disk leaves, and would lock all clients out. */
+    private static void rejectTruncation(Path file, boolean hadEntries) throws IOException {
+        if (hadEntries && TextLineReader.all(file).stream().allMatch(String::isBlank)) {
+            throw new IllegalArgumentException(
+                    "file has become empty; if that is intended, put a # comment line into it: file=" + file);
+        }
+    }
+
+    private PermissionRules rightsOf(List<User> all, Users former) {
+        try {
+            PermissionRules read = PermissionRules.read(rights);
+            rejectTruncation(rights, former.hasRules());
+            Set<String> roles =
+                    all.stream().flatMap(user -> user.roles().stream()).collect(Collectors.toSet());
+            read.unknownRoles(roles)
+                    .forEach(rule -> LOGGER.warn("rule names a role that no user has: file={} {}", rights, rule));
+            read.suspectPatterns().forEach(warning -> LOGGER.warn("{} file={}", warning, rights));
+            return read;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "permissions file cannot be read: file=" + rights + " cause=" + FileErrors.describe(e), e);
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.epona.broker.session.outbound;
+
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.storage.producer.ProducerOutcomes;
+import io.epona.broker.transaction.xa.XaBranchResult;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
+import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
+import io.epona.protocol.wire.AuthenticatedEncoder;
+import io.epona.protocol.wire.BranchAnsweredEncoder;
+import io.epona.protocol.wire.BrowseAnsweredEncoder;
+import io.epona.protocol.wire.BrowsedEncoder;
+import io.epona.protocol.wire.ChallengeEncoder;
+import io.epona.protocol.wire.ConsumerOpenedEncoder;
+import io.epona.protocol.wire.DisconnectEncoder;
+import io.epona.protocol.wire.HeartbeatEncoder;
+import io.epona.protocol.wire.HeldRefusedEncoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.ProducerCreditEncoder;
+import io.epona.protocol.wire.ResponseEncoder;
+import io.epona.protocol.wire.SendConfirmedEncoder;
+import io.epona.protocol.wire.SendRejectedEncoder;
+import io.epona.protocol.wire.SessionOpenedEncoder;
+import io.epona.protocol.wire.WelcomeEncoder;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes the frames that the broker sends to clients. */
+public final class BrokerFrameEncoder {
+    private static final int HEADER = Protocol.HEADER_LENGTH;
+    private static final int MAX_TEXT_LENGTH = 1024;
+
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final DeliveryFrameEncoder deliveries = new DeliveryFrameEncoder();
+    private final BranchListEncoder branchLists = new BranchListEncoder();
+    private final BranchAnsweredEncoder branchAnswered = new BranchAnsweredEncoder();
+    private final WelcomeEncoder welcome = new WelcomeEncoder();
+    private final DisconnectEncoder disconnect = new DisconnectEncoder();
+    private final HeartbeatEncoder heartbeat = new HeartbeatEncoder();
+    private final ResponseEncoder response = new ResponseEncoder();
+    private final SessionOpenedEncoder sessionOpened = new SessionOpenedEncoder();
+    private final SendConfirmedEncoder sendConfirmed = new SendConfirmedEncoder();
+    private final SendRejectedEncoder sendRejected = new SendRejectedEncoder();
+    private final ProducerCreditEncoder producerCredit = new ProducerCreditEncoder();
+    private final ConsumerOpenedEncoder consumerOpened = new ConsumerOpenedEncoder();
+    private final BrowsedEncoder browsed = new BrowsedEncoder();
+    private final BrowseAnsweredEncoder browseAnswered = new BrowseAnsweredEncoder();
+    private final AcknowledgeConfirmedEncoder acknowledgeConfirmed = new AcknowledgeConfirmedEncoder();
+
+    /** The fields of a {@code Welcome} frame. */
+    public record WelcomeFields(
+            int protocolVersion,
+            boolean isResumed,
+            long brokerRunId,
+            int heartbeatMs,
+            int resumeGraceMs,
+            boolean checksSends,
+            boolean acceptsCompression) {}
+
+    public void welcome(ClientSocket peer, WelcomeFields fields) {
+        byte[] product = text("Epona");
+        MutableDirectBuffer buffer = peer.begin(
+                HEADER + WelcomeEncoder.BLOCK_LENGTH + WelcomeEncoder.productHeaderLength() + product.length);
+        welcome.wrapAndApplyHeader(buffer, peer.offset(), header)
+                .protocolVersion(fields.protocolVersion())
+                .resumed((short) (fields.isResumed() ? 1 : 0))
+                .brokerRunId(fields.brokerRunId())
+                .maxFrameLength(Protocol.MAX_FRAME_LENGTH)
+                .heartbeatMs(fields.heartbeatMs())
+                .resumeGraceMs(fields.resumeGraceMs())
+                .checksSends((short) (fields.checksSends() ? 1 : 0))
+                .acceptsCompression((short) (fields.acceptsCompression() ? 1 : 0))
+                .putProduct(product, 0, product.length);
+        peer.end(HEADER + welcome.encodedLength());
+    }
+
+    /** Sends the SCRAM challenge. */
+    public void challenge(ClientSocket peer, String serverFirst) {
+        byte[] text = serverFirst.getBytes(StandardCharsets.UTF_8);
+        MutableDirectBuffer buffer = peer.begin(
+                HEADER + ChallengeEncoder.BLOCK_LENGTH + ChallengeEncoder.serverFirstHeaderLength() + text.length);
+        ChallengeEncoder challenge = new ChallengeEncoder().wrapAndApplyHeader(buffer, peer.offset(), header);
+        challenge.putServerFirst(text, 0, text.length);
+        peer.end(HEADER + challenge.encodedLength());
+    }
+
+    /** Sends the SCRAM server signature, which authenticates the broker to the client. */
+    public void authenticated(ClientSocket peer, String serverFinal) {
+        byte[] text = serverFinal.getBytes(StandardCharsets.UTF_8);
+        MutableDirectBuffer buffer = peer.begin(HEADER
+                + AuthenticatedEncoder.BLOCK_LENGTH
+                + AuthenticatedEncoder.serverFinalHeaderLength()
+                + text.length);
+        AuthenticatedEncoder authenticated =
+                new AuthenticatedEncoder().wrapAndApplyHeader(buffer, peer.offset(), header);
+        authenticated.putServerFinal(text, 0, text.length);
+        peer.end(HEADER + authenticated.encodedLength());
+    }
+
+    /** @param code null for a graceful close */
+    public void disconnect(ClientSocket peer, ErrorCode code, String reason) {
+        byte[] text = text(reason);
+        MutableDirectBuffer buffer = peer.begin(
+                HEADER + DisconnectEncoder.BLOCK_LENGTH + DisconnectEncoder.reasonHeaderLength() + text.length);
+        disconnect
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .code(code == null ? 0 : code.number())
+                .putReason(text, 0, text.length);
+        peer.end(HEADER + disconnect.encodedLength());
+    }
+
+    public void heartbeat(ClientSocket peer) {
+        heartbeat.wrapAndApplyHeader(peer.begin(HEADER), peer.offset(), header);
+        peer.end(HEADER + heartbeat.encodedLength());
+    }
+
+    public void done(ClientSocket peer, long request) {
+        respond(peer, request, 0, "");
+    }
+
+    public void rejected(ClientSocket peer, long request, ErrorCode code, String reason) {
+        respond(peer, request, code.number(), reason);
+    }
+
+    private void respond(ClientSocket peer, long request, int code, String reason) {
+        byte[] text = text(reason);
+        MutableDirectBuffer buffer =
+                peer.begin(HEADER + ResponseEncoder.BLOCK_LENGTH + ResponseEncoder.textHeaderLength() + text.length);
+        response.wrapAndApplyHeader(buffer, peer.offset(), header)
+                .request(request)
+                .code(code)
+                .putText(text, 0, text.length);
+        peer.end(HEADER + response.encodedLength());
+    }
+
+    public void sessionOpened(
+            ClientSocket peer, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
+        Map<Long, ErrorCode> rejected = outcomes.rejections();
+        int groupLength = SessionOpenedEncoder.RejectedEncoder.HEADER_SIZE
+                + rejected.size() * SessionOpenedEncoder.RejectedEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = peer.begin(HEADER + SessionOpenedEncoder.BLOCK_LENGTH + groupLength);
+        SessionOpenedEncoder.RejectedEncoder group = sessionOpened
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .request(request)
+                .session(session)
+                .lastSequence(outcomes.lastSequence())
+                .creditBytes(creditBytes)
+                .unknownTo(outcomes.unknownTo())
+                .retentionMs(outcomes.retentionMs())
+                .rejectedCount(rejected.size());
+        rejected.forEach((sequence, code) -> group.next().sequence(sequence).code(code.number()));
+        peer.end(HEADER + sessionOpened.encodedLength());
+    }
+
+    public void sendConfirmed(ClientSocket peer, long session, long sequence) {
+        MutableDirectBuffer buffer = peer.begin(HEADER + SendConfirmedEncoder.BLOCK_LENGTH);
+        sendConfirmed
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .session(session)
+                .sequence(sequence);
+        peer.end(HEADER + sendConfirmed.encodedLength());
+    }
+
+    public void sendRejected(ClientSocket peer, long session, long sequence, ErrorCode code, String reason) {
+        byte[] text = text(reason);
+        MutableDirectBuffer buffer = peer.begin(
+                HEADER + SendRejectedEncoder.BLOCK_LENGTH + SendRejectedEncoder.textHeaderLength() + text.length);
+        sendRejected
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .session(session)
+                .sequence(sequence)
+                .code(code.number())
+                .putText(text, 0, text.length);
+        peer.end(HEADER + sendRejected.encodedLength());
+    }
+
+    public void producerCredit(ClientSocket peer, long session, long bytes) {
+        MutableDirectBuffer buffer = peer.begin(HEADER + ProducerCreditEncoder.BLOCK_LENGTH);
+        producerCredit
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .session(session)
+                .bytes(bytes);
+        peer.end(HEADER + producerCredit.encodedLength());
+    }
+
+    /**
+     * @param hasHoldEnded whether the client's unacknowledged messages were requeued, so that others may have received
+     *     them
+     */
+    public void consumerOpened(
+            ClientSocket peer, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
+        int groupLength = ConsumerOpenedEncoder.RefusedEncoder.HEADER_SIZE
+                + refused.size() * ConsumerOpenedEncoder.RefusedEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = peer.begin(HEADER + ConsumerOpenedEncoder.BLOCK_LENGTH + groupLength);
+        ConsumerOpenedEncoder.RefusedEncoder group = consumerOpened
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .request(request)
+                .consumer(consumer)
+                .holdEnded((short) (hasHoldEnded ? 1 : 0))
+                .refusedCount(refused.size());
+        for (int i = 0; i < refused.size(); i++) {
+            group.next().deliveryId(refused.getLong(i));
+        }
+        peer.end(HEADER + consumerOpened.encodedLength());
+    }
+
+    /** Rejects some of the deliveries that a resuming client has just claimed, while more claims are to follow. */
+    public void heldRefused(ClientSocket peer, long consumer, LongArrayList refused) {
+        int groupLength = HeldRefusedEncoder.RefusedEncoder.HEADER_SIZE
+                + refused.size() * HeldRefusedEncoder.RefusedEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = peer.begin(HEADER + HeldRefusedEncoder.BLOCK_LENGTH + groupLength);
+        HeldRefusedEncoder frame = new HeldRefusedEncoder()
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .consumer(consumer);
+        HeldRefusedEncoder.RefusedEncoder group = frame.refusedCount(refused.size());
+        refused.forEachLong(id -> group.next().deliveryId(id));
+        peer.end(HEADER + frame.encodedLength());
+    }
+
+    /**
+     * Delivers the message of a queue entry.
+     *
+     * @param batchKey stands for one consumer on one socket; null if it accepts no batches. Keeping the socket instead
+     *     would keep a closed in-process client, and its class loader, from being collected
+     */
+    public void delivery(
+            ClientSocket peer,
+            long consumer,
+            long deliveryId,
+            QueueEntryChunk chunk,
+            int index,
+            QueuedMessageReader message,
+            Object batchKey) {
+        deliveries.write(peer, consumer, deliveryId, chunk, index, message, batchKey);
+    }
+
+    /** Sends the iterator's current message to a browser. */
+    public void browsed(ClientSocket peer, long request, int session, QueueIterator walk, QueuedMessageReader message) {
+        int headLength = HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength();
+        MutableDirectBuffer buffer = MessageFrames.begin(peer, headLength, message);
+        browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), header)
+                .request(request)
+                .session(session)
+                .deliveryCount(walk.chunk().deliveryCount(walk.index()) + 1)
+                .messageNumber(walk.number())
+                .checksum(message.checksum());
+        browsed.flags().clear().persistent(message.isPersistent());
+        MessageFrames.end(peer, buffer, headLength, walk.number(), message);
+    }
+
+    /** Ends a browse response with the cursor for the next request. */
+    public void browseAnswered(ClientSocket peer, long request, int session, QueueIterator walk, long lastMessage) {
+        MutableDirectBuffer buffer = peer.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
+        browseAnswered
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .request(request)
+                .session(session)
+                .complete((short) (walk.isAtEnd() ? 1 : 0))
+                .priority((short) Math.max(0, walk.priority()))
+                .lastMessage(lastMessage)
+                .afterMessage(walk.number());
+        peer.end(HEADER + browseAnswered.encodedLength());
+    }
+
+    public void acknowledgeConfirmed(ClientSocket peer, long session, long sequence) {
+        MutableDirectBuffer buffer = peer.begin(HEADER + AcknowledgeConfirmedEncoder.BLOCK_LENGTH);
+        acknowledgeConfirmed
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .session(session)
+                .sequence(sequence);
+        peer.end(HEADER + acknowledgeConfirmed.encodedLength());
+    }
+
+    public void branchAnswered(ClientSocket peer, long request, long session, XaBranchResult result) {
+        byte[] text = text(result.text());
+        MutableDirectBuffer buffer = peer.begin(
+                HEADER + BranchAnsweredEncoder.BLOCK_LENGTH + BranchAnsweredEncoder.textHeaderLength() + text.length);
+        branchAnswered
+                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .request(request)
+                .session(session)
+                .code(result.code())
+                .putText(text, 0, text.length);
+        peer.end(HEADER + branchAnswered.encodedLength());
+    }
+
+    public void branchesListed(ClientSocket peer, long request, long session, List<BranchListingRow> branches) {
+        branchLists.list(peer, request, session, branches);
+    }
+
+    /** Encodes a reason, which may quote input of any length. */
+    private static byte[] text(String text) {
+        return Utf8.truncate(text, MAX_TEXT_LENGTH).getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,45 @@
+package io.epona.broker.session.outbound;
+
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import java.nio.ByteOrder;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Writes a frame that consists of a head and a message. The head is the SBE header, the block and the message's length. A
+ * large message is not copied into the frame, but shared with the other frames that carry it.
+ */
+final class MessageFrames {
+    private MessageFrames() {}
+
+    /** Returns the buffer in which to encode header and block, at {@link #offset}. */
+    static MutableDirectBuffer begin(ClientSocket peer, int headLength, QueuedMessageReader message) {
+        if (!isLarge(message)) {
+            return peer.begin(headLength + message.length());
+        }
+        NioBuffer head = new NioBuffer();
+        head.wrap(new byte[headLength]);
+        return head;
+    }
+
+    static int offset(ClientSocket peer, QueuedMessageReader message) {
+        return isLarge(message) ? 0 : peer.offset();
+    }
+
+    static void end(
+            ClientSocket peer, MutableDirectBuffer buffer, int headLength, long number, QueuedMessageReader message) {
+        int headEnd = offset(peer, message) + headLength;
+        buffer.putInt(headEnd - Integer.BYTES, message.length(), ByteOrder.LITTLE_ENDIAN);
+        if (isLarge(message)) {
+            peer.writeLarge(buffer, number, message.checksum(), message.buffer(), message.offset(), message.length());
+        } else {
+            buffer.putBytes(headEnd, message.buffer(), message.offset(), message.length());
+            peer.end(headLength + message.length());
+        }
+    }
+
+    private static boolean isLarge(QueuedMessageReader message) {
+        return message.length() > Protocol.LARGE_FRAME_LENGTH;
+    }
+}

@@ -1,0 +1,139 @@
+package io.epona.broker.storage.archive;
+
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.effects.MessageAddedDecoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.NumbersGivenDecoder;
+import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.storage.effect.HistoryRecordEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalSegment;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.Durability;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Maps journal segments to message numbers. Numbers ascend through the journal, so the first record in a segment with a
+ * new number bounds all earlier ones. The clock is not used, because numbers may be ahead of it. Event loop only.
+ */
+public final class SegmentMessageNumberRanges {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentMessageNumberRanges.class);
+    private static final long UNKNOWN = -1;
+
+    private final Journal journal;
+    private final LongSupplier lastNumber;
+    /** Cached bounds, by segment base position. */
+    private final TreeMap<Long, Long> bounds = new TreeMap<>();
+
+    private final JournalRecordView record = new JournalRecordView();
+    private final JournalMessageRecord message = new JournalMessageRecord();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private long markedEnd = UNKNOWN;
+
+    SegmentMessageNumberRanges(Journal journal, LongSupplier lastNumber) {
+        this.journal = journal;
+        this.lastNumber = lastNumber;
+    }
+
+    /**
+     * Called at the end of a duty cycle. If it started a segment, journals the last number, so that the bound is tight
+     * and quick to find.
+     */
+    public void markNewSegment(JournalEffectWriter effects) {
+        if (journal.appendPosition() <= markedEnd) {
+            return;
+        }
+        // In earlier versions, this effect means that segments were dropped.
+        if (markedEnd != UNKNOWN && effects.format().allows(HistoryRecordEncoder.VERSION)) {
+            effects.require(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
+        }
+        markedEnd = endOf(segmentAt(journal.appendPosition()));
+    }
+
+    /** An upper bound of the message numbers before the segment with this position. Blocks for one read per segment. */
+    public long before(long position) {
+        JournalSegment segment = segmentAt(position);
+        Long known = segment.basePosition() == 0 ? Long.valueOf(0) : bounds.get(segment.basePosition());
+        if (known != null) {
+            return known;
+        }
+        long bound = probe(segment);
+        while (bound == UNKNOWN && endOf(segment) < journal.appendPosition()) {
+            segment = journal.segment(endOf(segment));
+            bound = bounds.containsKey(segment.basePosition()) ? bounds.get(segment.basePosition()) : probe(segment);
+        }
+        if (bound == UNKNOWN) {
+            return lastNumber.getAsLong();
+        }
+        bounds.headMap(journal.oldestPosition()).clear();
+        bounds.put(segmentAt(position).basePosition(), bound);
+        return bound;
+    }
+
+    /** An upper bound of the message numbers that were dropped from the journal. */
+    public long dropped() {
+        return before(journal.oldestPosition());
+    }
+
+    /** The start of the last segment that no higher-numbered message precedes, or the start of the journal. */
+    public long startFor(long number) {
+        long low = journal.oldestPosition();
+        long high = segmentAt(journal.appendPosition()).basePosition();
+        while (low < high) {
+            long middle = segmentAt(Math.max(endOf(segmentAt(low)), (low + high) >>> 1))
+                    .basePosition();
+            if (before(middle) <= number) {
+                low = middle;
+            } else {
+                high = segmentAt(middle - 1).basePosition();
+            }
+        }
+        return low;
+    }
+
+    private JournalSegment segmentAt(long position) {
+        return journal.segment(Math.max(journal.oldestPosition(), Math.min(position, journal.appendPosition() - 1)));
+    }
+
+    private static long endOf(JournalSegment segment) {
+        return segment.basePosition() + segment.length();
+    }
+
+    private long probe(JournalSegment segment) {
+        JournalCursor cursor =
+                journal.cursor(segment.basePosition(), Math.min(endOf(segment), journal.appendPosition()));
+        long bound = UNKNOWN;
+        try {
+            while (bound == UNKNOWN && cursor.next(record)) {
+                bound = boundOfRecord();
+            }
+        } catch (JournalFailedException e) {
+            // The next segment's bound holds for this one, too.
+            LOGGER.warn("segment cannot be read: segment={} cause={}", segment.file(), e.getMessage());
+        }
+        return bound;
+    }
+
+    private long boundOfRecord() {
+        return switch (record.type()) {
+            case MessageAddedDecoder.TEMPLATE_ID, MessageBatchRecord.TYPE ->
+                message.wrap(record) && message.isAdded() ? message.number() - 1 : UNKNOWN;
+            case PendingCommittedDecoder.TEMPLATE_ID ->
+                new PendingCommittedDecoder()
+                                .wrapAndApplyHeader(record.buffer(), record.offset(), header)
+                                .shift()
+                        - 1;
+            case NumbersGivenDecoder.TEMPLATE_ID ->
+                new NumbersGivenDecoder()
+                        .wrapAndApplyHeader(record.buffer(), record.offset(), header)
+                        .lastMessage();
+            default -> UNKNOWN;
+        };
+    }
+}

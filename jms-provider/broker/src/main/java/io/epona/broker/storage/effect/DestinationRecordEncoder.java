@@ -1,0 +1,104 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.effects.DestinationCreatedEncoder;
+import io.epona.broker.effects.DestinationDeletedEncoder;
+import io.epona.broker.effects.Kind;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.PropertiesSetEncoder;
+import io.epona.broker.effects.SubscriptionCreatedEncoder;
+import io.epona.broker.effects.SubscriptionDeletedEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter.SubscriptionFields;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes the effects on destinations and durable subscriptions; the {@link JournalEffectWriter} commits them. */
+final class DestinationRecordEncoder {
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    private final VersionCheckingEffectSink sink;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final DestinationCreatedEncoder destinationCreated = new DestinationCreatedEncoder();
+    private final SubscriptionCreatedEncoder subscriptionCreated = new SubscriptionCreatedEncoder();
+    private final SubscriptionDeletedEncoder subscriptionDeleted = new SubscriptionDeletedEncoder();
+
+    DestinationRecordEncoder(VersionCheckingEffectSink sink) {
+        this.sink = sink;
+    }
+
+    void created(int destination, boolean isQueue, String name) {
+        byte[] encodedName = name.getBytes(StandardCharsets.UTF_8);
+        int length = HEADER
+                + DestinationCreatedEncoder.BLOCK_LENGTH
+                + DestinationCreatedEncoder.nameHeaderLength()
+                + encodedName.length;
+        MutableDirectBuffer buffer = sink.claim(DestinationCreatedEncoder.TEMPLATE_ID, length);
+        destinationCreated
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .destination(destination)
+                .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
+                .putName(encodedName, 0, encodedName.length);
+    }
+
+    void deleted(int destination) {
+        MutableDirectBuffer buffer =
+                sink.claim(DestinationDeletedEncoder.TEMPLATE_ID, HEADER + DestinationDeletedEncoder.BLOCK_LENGTH);
+        new DestinationDeletedEncoder()
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .destination(destination);
+    }
+
+    void subscriptionCreated(SubscriptionFields fields) {
+        byte[] encodedClientId = fields.clientId().getBytes(StandardCharsets.UTF_8);
+        byte[] encodedName = fields.name().getBytes(StandardCharsets.UTF_8);
+        byte[] encodedSelector = fields.selector().getBytes(StandardCharsets.UTF_8);
+        int length = HEADER
+                + SubscriptionCreatedEncoder.BLOCK_LENGTH
+                + SubscriptionCreatedEncoder.clientIdHeaderLength()
+                + encodedClientId.length
+                + SubscriptionCreatedEncoder.nameHeaderLength()
+                + encodedName.length
+                + SubscriptionCreatedEncoder.selectorHeaderLength()
+                + encodedSelector.length;
+        MutableDirectBuffer buffer = sink.claim(SubscriptionCreatedEncoder.TEMPLATE_ID, length);
+        subscriptionCreated
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .queue(fields.queue())
+                .topic(fields.topic())
+                .shared((short) (fields.isShared() ? 1 : 0))
+                .noLocal((short) (fields.isNoLocal() ? 1 : 0))
+                .putClientId(encodedClientId, 0, encodedClientId.length)
+                .putName(encodedName, 0, encodedName.length)
+                .putSelector(encodedSelector, 0, encodedSelector.length);
+    }
+
+    void subscriptionDeleted(int queue) {
+        MutableDirectBuffer buffer =
+                sink.claim(SubscriptionDeletedEncoder.TEMPLATE_ID, HEADER + SubscriptionDeletedEncoder.BLOCK_LENGTH);
+        subscriptionDeleted
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .queue(queue);
+    }
+
+    void propertiesSet(int destination, Map<String, String> values) {
+        PropertiesSetEncoder.PropertiesEncoder group = new PropertiesSetEncoder()
+                .wrapAndApplyHeader(
+                        sink.claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)),
+                        sink.claimOffset(),
+                        header)
+                .destination(destination)
+                .propertiesCount(values.size());
+        values.forEach((key, value) -> group.next().key(key).value(value));
+    }
+
+    private static int propertiesLength(Map<String, String> values) {
+        int length = HEADER + PropertiesSetEncoder.BLOCK_LENGTH + PropertiesSetEncoder.PropertiesEncoder.HEADER_SIZE;
+        for (Map.Entry<String, String> each : values.entrySet()) {
+            length += PropertiesSetEncoder.PropertiesEncoder.keyHeaderLength()
+                    + PropertiesSetEncoder.PropertiesEncoder.valueHeaderLength()
+                    + each.getKey().getBytes(StandardCharsets.UTF_8).length
+                    + each.getValue().getBytes(StandardCharsets.UTF_8).length;
+        }
+        return length;
+    }
+}

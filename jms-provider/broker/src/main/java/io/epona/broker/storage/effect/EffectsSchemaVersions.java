@@ -1,0 +1,102 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.effects.FormatActivatedDecoder;
+import io.epona.broker.effects.FormatActivatedEncoder;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.protocol.Durability;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The active version of the effects schema: the highest one that may be written. A single broker activates {@link
+ * #SUPPORTED} before it accepts clients, a cluster once every node supports it. The active version is stored in the
+ * journal and never decreases.
+ *
+ * <p>Code that writes a new effect or field checks {@link #allows} first. Every record carries the active version, so a
+ * field of a later version reads as absent on all nodes, and an effect of a later version is rejected before it reaches
+ * the journal.
+ *
+ * <p>Event loop only.
+ */
+public final class EffectsSchemaVersions implements JournaledState {
+    /** The version assumed for a journal that records none, and for a node that advertises none. */
+    public static final int BASELINE = 6;
+
+    /** The highest version that this build reads and writes. */
+    public static final int SUPPORTED = MessageHeaderEncoder.SCHEMA_VERSION;
+
+    /** The first version whose messages may be compressed. An older broker would deliver them as they are stored. */
+    public static final int COMPRESSION = 9;
+
+    private int active = BASELINE;
+    private long recordedAt;
+
+    /** Whether effects and fields with this {@code sinceVersion} may be written now. Once true, it stays true. */
+    public boolean allows(int version) {
+        return version <= active;
+    }
+
+    /** The version that records are written in. */
+    public int active() {
+        return active;
+    }
+
+    /**
+     * Raises the active version to one that all readers of the journal support, capped at {@link #SUPPORTED}. Does
+     * nothing while a group is open.
+     */
+    public void activate(int version, JournalEffectWriter effects) {
+        int next = Math.min(version, SUPPORTED);
+        if (next > active && !effects.isGroupOpen()) {
+            active = next;
+            effects.require(Durability.FSYNC).run(() -> write(effects));
+            recordedAt = effects.lastPosition();
+        }
+    }
+
+    private void write(JournalEffectWriter effects) {
+        MutableDirectBuffer buffer = effects.claim(
+                FormatActivatedEncoder.TEMPLATE_ID,
+                MessageHeaderEncoder.ENCODED_LENGTH + FormatActivatedEncoder.BLOCK_LENGTH);
+        new FormatActivatedEncoder()
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
+                .effectsVersion(active);
+        effects.commit(true);
+    }
+
+    /**
+     * Applies an effect during recovery if it activates a version.
+     *
+     * @return false for any other effect
+     */
+    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
+        if (type != FormatActivatedDecoder.TEMPLATE_ID) {
+            return false;
+        }
+        int version = new FormatActivatedDecoder()
+                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                .effectsVersion();
+        if (version >= active) {
+            active = version;
+            recordedAt = position;
+        }
+        return true;
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        return active == BASELINE ? List.of() : List.of(this::write);
+    }
+
+    @Override
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
+        if (active > BASELINE && recordedAt < position) {
+            write(effects);
+            recordedAt = effects.lastPosition();
+        }
+        return true;
+    }
+}

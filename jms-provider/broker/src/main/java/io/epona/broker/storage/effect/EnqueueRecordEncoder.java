@@ -1,0 +1,77 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.effects.MessageAddedEncoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.MessageRelocatedEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes the effects that put a message into queues; the {@link JournalEffectWriter} commits them. */
+final class EnqueueRecordEncoder {
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    private final VersionCheckingEffectSink sink;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final MessageAddedEncoder messageAdded = new MessageAddedEncoder();
+    private final MessageRelocatedEncoder messageRelocated = new MessageRelocatedEncoder();
+
+    EnqueueRecordEncoder(VersionCheckingEffectSink sink) {
+        this.sink = sink;
+    }
+
+    void added(long number, ProducerSequence origin, IntArrayList targets, boolean isSpilled, StoredMessage message) {
+        int targetsLength = MessageAddedEncoder.TargetsEncoder.HEADER_SIZE
+                + targets.size() * MessageAddedEncoder.TargetsEncoder.sbeBlockLength();
+        int length = HEADER
+                + MessageAddedEncoder.BLOCK_LENGTH
+                + targetsLength
+                + MessageAddedEncoder.messageHeaderLength()
+                + message.length();
+        MutableDirectBuffer buffer = sink.claim(MessageAddedEncoder.TEMPLATE_ID, length);
+        messageAdded
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .number(number)
+                .producerId(origin.producerId())
+                .sequence(origin.sequence())
+                .spilled((short) (isSpilled ? 1 : 0))
+                .checksum(message.checksumToKeep());
+        MessageAddedEncoder.TargetsEncoder group = messageAdded.targetsCount(targets.size());
+        for (int i = 0; i < targets.size(); i++) {
+            group.next().queue(targets.getInt(i));
+        }
+        messageAdded.putMessage(message.buffer(), message.offset(), message.length());
+    }
+
+    void relocated(
+            long number,
+            boolean isSpilled,
+            IntArrayList targets,
+            IntArrayList deliveryCounts,
+            LongArrayList duesMs,
+            StoredMessage message) {
+        int targetsLength = MessageRelocatedEncoder.TargetsEncoder.HEADER_SIZE
+                + targets.size() * MessageRelocatedEncoder.TargetsEncoder.sbeBlockLength();
+        int length = HEADER
+                + MessageRelocatedEncoder.BLOCK_LENGTH
+                + targetsLength
+                + MessageRelocatedEncoder.messageHeaderLength()
+                + message.length();
+        MutableDirectBuffer buffer = sink.claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
+        messageRelocated
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .number(number)
+                .spilled((short) (isSpilled ? 1 : 0))
+                .checksum(message.checksumToKeep());
+        MessageRelocatedEncoder.TargetsEncoder group = messageRelocated.targetsCount(targets.size());
+        for (int i = 0; i < targets.size(); i++) {
+            group.next()
+                    .queue(targets.getInt(i))
+                    .deliveryCount(deliveryCounts.getInt(i))
+                    .dueMs(duesMs.getLong(i));
+        }
+        messageRelocated.putMessage(message.buffer(), message.offset(), message.length());
+    }
+}

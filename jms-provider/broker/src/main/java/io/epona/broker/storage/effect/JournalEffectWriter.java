@@ -1,0 +1,402 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.NumbersGivenEncoder;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.Journal;
+import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Writes effects directly into the journal's write buffer, or into a checkpoint, and tracks their atomic groups and
+ * required durability. Each effect is its own group unless its method says otherwise.
+ */
+public final class JournalEffectWriter {
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int MAX_NUMBERS = 4096;
+
+    private final EffectsSchemaVersions format;
+    private final VersionCheckingEffectSink sink;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final EnqueueRecordEncoder messages;
+    private final QueueRecordEncoder queues;
+    private final ProducerSequenceRecordEncoder producers;
+    private final DestinationRecordEncoder destinations;
+    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
+    private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
+
+    private final Durability defaultLevel;
+    private WriteDurabilityScope scope;
+    private DurabilityLevel requiredLevel = DurabilityLevel.OS;
+    private long lastPosition = -1;
+    private long groupPosition = -1;
+    private boolean isGroupOpen;
+
+    /** Null for the writer of a checkpoint. */
+    private Journal journal;
+
+    private boolean hasDeferrable;
+    private boolean hasUrgent;
+    private boolean isJoining;
+    private boolean isEndAwaited;
+
+    /** @param defaultLevel the default durability of effects */
+    public JournalEffectWriter(Durability defaultLevel) {
+        this(defaultLevel, new EffectsSchemaVersions());
+    }
+
+    /** Creates a writer that shares the active format version with another writer. */
+    public JournalEffectWriter(Durability defaultLevel, EffectsSchemaVersions format) {
+        this.defaultLevel = defaultLevel;
+        this.format = format;
+        sink = new VersionCheckingEffectSink(format::active);
+        messages = new EnqueueRecordEncoder(sink);
+        queues = new QueueRecordEncoder(sink);
+        producers = new ProducerSequenceRecordEncoder(sink);
+        destinations = new DestinationRecordEncoder(sink);
+        scope = new WriteDurabilityScope(this, null, defaultLevel);
+    }
+
+    /** The schema version that may be written. */
+    public EffectsSchemaVersions format() {
+        return format;
+    }
+
+    /** Opens a scope in which effects require this durability. */
+    public WriteDurabilityScope require(Durability level) {
+        scope = scope.nested(level, scope.isDeferrable());
+        return scope;
+    }
+
+    /** Opens a scope that sets whether writing effects may be deferred to join a later batch. */
+    public WriteDurabilityScope deferrable(boolean isDeferrable) {
+        scope = scope.nested(scope.level(), isDeferrable);
+        return scope;
+    }
+
+    /** Closes the innermost scope and restores the outer one. */
+    void close(WriteDurabilityScope closed, WriteDurabilityScope outer) {
+        assert scope == closed : "an inner durability scope is still open";
+        scope = outer;
+    }
+
+    /** The default durability of effects. */
+    public Durability defaultLevel() {
+        return defaultLevel;
+    }
+
+    /** Whether a non-deferrable effect was written since {@link #takeRequiredLevel}. */
+    public boolean isAnyUrgent() {
+        return hasUrgent;
+    }
+
+    /** Whether effects were written since {@link #takeRequiredLevel}, and all of them are deferrable. */
+    public boolean areAllDeferrable() {
+        return hasDeferrable && !hasUrgent;
+    }
+
+    /** Returns and resets the highest durability that an effect has required since the last call. */
+    public DurabilityLevel takeRequiredLevel() {
+        hasDeferrable = false;
+        hasUrgent = false;
+        DurabilityLevel taken = requiredLevel;
+        requiredLevel = DurabilityLevel.OS;
+        return taken;
+    }
+
+    /** The {@link WriteDurabilityScope#confirmablePosition} of the innermost open scope. */
+    public long confirmablePosition() {
+        return scope.confirmablePosition();
+    }
+
+    /** Whether a group has been started and not ended. */
+    public boolean isGroupOpen() {
+        return isGroupOpen;
+    }
+
+    /** Directs effects to the journal. Called once, after recovery. */
+    public void open(Journal openedJournal) {
+        journal = openedJournal;
+        sink.open(new JournalEffectSink(openedJournal));
+    }
+
+    /** See {@link Journal#durablePosition}. */
+    public long durablePosition() {
+        return journal.durablePosition();
+    }
+
+    /** Directs effects to a checkpoint. */
+    public void open(CheckpointEffectSink checkpoint) {
+        sink.open(checkpoint);
+    }
+
+    /** The producer of a message and its sequence number, 0 for none. */
+    public record ProducerSequence(long producerId, long sequence) {}
+
+    /**
+     * Records that a message was added to its target queues.
+     *
+     * @param targets the queue numbers
+     * @param isSpilled whether recovery skips the message
+     * @param endsGroup false within a transaction
+     * @return the journal position of the record
+     */
+    public long messageAdded(
+            long number,
+            ProducerSequence origin,
+            IntArrayList targets,
+            boolean isSpilled,
+            StoredMessage message,
+            boolean endsGroup) {
+        messages.added(number, origin, targets, isSpilled, message);
+        return commit(endsGroup);
+    }
+
+    /**
+     * Records that a batch of messages was added to its target queues, or relocated.
+     *
+     * @param endsGroup false within a transaction
+     * @return the journal position of the record, which all its messages share
+     */
+    public long messageBatch(MessageBatchHeader fields, MessageBatchRecordBuilder batch, boolean endsGroup) {
+        MutableDirectBuffer buffer = claim(MessageBatchRecord.TYPE, batch.encodedLength(fields));
+        batch.encode(fields, buffer, sink.claimOffset());
+        return commit(endsGroup);
+    }
+
+    /** Records that messages were removed from a queue. A long list takes several records in one group. */
+    public void messagesRemoved(int queue, LongArrayList numbers, boolean endsGroup) {
+        for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
+            int count = Math.min(MAX_NUMBERS, numbers.size() - start);
+            queues.messagesRemoved(queue, numbers, start, count);
+            commit(endsGroup && start + count == numbers.size());
+        }
+    }
+
+    /** Records the commit of a transaction, which ends its group. */
+    public void transactionCommitted(long producerId, long sequence) {
+        producers.transactionCommitted(producerId, sequence);
+        commit(true);
+    }
+
+    /** Records that a send or commit was permanently rejected. */
+    public void sequenceRejected(long producerId, long sequence, ErrorCode code) {
+        producers.sequenceRejected(producerId, sequence, code);
+        commitAsOwnGroup();
+    }
+
+    /** Records rejections as one group, so that recovery finds all of them or none. Returns its position. */
+    public long sequencesRejected(long producerId, Map<Long, ErrorCode> rejections) {
+        int left = rejections.size();
+        for (Map.Entry<Long, ErrorCode> rejection : rejections.entrySet()) {
+            producers.sequenceRejected(producerId, rejection.getKey(), rejection.getValue());
+            commit(--left == 0);
+        }
+        return groupPosition;
+    }
+
+    /** Records that a producer's deduplication state is no longer needed. */
+    public void producerForgotten(long producerId) {
+        producers.forgotten(producerId);
+        commitAsOwnGroup();
+    }
+
+    /** Records that a connection started consuming from a queue. */
+    public void consumersAttached(ConnectionId connection, int queue) {
+        queues.consumersAttached(connection, queue);
+        commitAsOwnGroup();
+    }
+
+    /** Records that a connection stopped consuming from a queue. */
+    public void consumersDetached(ConnectionId connection, int queue) {
+        queues.consumersDetached(connection, queue);
+        commitAsOwnGroup();
+    }
+
+    /**
+     * Writes a copy of a message at the end of the log, for compaction.
+     *
+     * @param targets the numbers of the queues that contain the message
+     * @param deliveryCounts its delivery count in each queue
+     * @param duesMs its due time in each queue, 0 if it is not delayed
+     * @return the journal position of the copy
+     */
+    public long messageRelocated(
+            long number,
+            boolean isSpilled,
+            IntArrayList targets,
+            IntArrayList deliveryCounts,
+            LongArrayList duesMs,
+            StoredMessage message) {
+        messages.relocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
+        return commitAsOwnGroup();
+    }
+
+    /** Records the highest message and destination numbers assigned so far. */
+    public void numbersGiven(long lastMessage, int lastDestination) {
+        MutableDirectBuffer buffer = claim(NumbersGivenEncoder.TEMPLATE_ID, HEADER + NumbersGivenEncoder.BLOCK_LENGTH);
+        numbersGiven
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
+                .lastMessage(lastMessage)
+                .lastDestination(lastDestination);
+        commitAsOwnGroup();
+    }
+
+    /** Records the last sequence number of a producer. */
+    public void producerAdvanced(long producerId, long sequence) {
+        producers.advanced(producerId, sequence);
+        commitAsOwnGroup();
+    }
+
+    /** Like {@link #producerAdvanced(long, long)}, also within a transaction, where it does not end the group. */
+    public void producerAdvanced(long producerId, long sequence, boolean endsGroup) {
+        producers.advanced(producerId, sequence);
+        commit(endsGroup);
+    }
+
+    /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
+    public void messagesIndexed(int queue, int priority, QueueEntryChunk chunk) {
+        packed.pack(chunk);
+        if (packed.count() == 0) {
+            return;
+        }
+        queues.messagesIndexed(queue, priority, packed);
+        commitAsOwnGroup();
+    }
+
+    /** Records that a queue or topic exists. */
+    public void destinationCreated(int destination, boolean isQueue, String name) {
+        destinations.created(destination, isQueue, name);
+        commitAsOwnGroup();
+    }
+
+    /**
+     * A durable subscription, with the numbers of its queue and its topic.
+     *
+     * @param clientId empty for a shared subscription without a client id
+     * @param selector empty to select all messages
+     */
+    public record SubscriptionFields(
+            int queue, int topic, boolean isShared, boolean isNoLocal, String clientId, String name, String selector) {}
+
+    /** Records that a durable subscription exists. */
+    public void subscriptionCreated(SubscriptionFields fields) {
+        destinations.subscriptionCreated(fields);
+        commitAsOwnGroup();
+    }
+
+    /** Records the deletion of a durable subscription. */
+    public void subscriptionDeleted(int queue) {
+        destinations.subscriptionDeleted(queue);
+        commitAsOwnGroup();
+    }
+
+    /** Records the deletion of a queue or topic. */
+    public void destinationDeleted(int destination) {
+        destinations.deleted(destination);
+        commitAsOwnGroup();
+    }
+
+    /** Records the complete set of properties of a queue or topic. */
+    public void propertiesSet(int destination, Map<String, String> values) {
+        destinations.propertiesSet(destination, values);
+        commitAsOwnGroup();
+    }
+
+    /** The position of the last effect, or -1 if there is none. Its result may be confirmed once that is durable. */
+    public long lastPosition() {
+        return lastPosition;
+    }
+
+    /** The position of the first effect in the last effect's group. A group may span segments. */
+    public long groupPosition() {
+        return groupPosition;
+    }
+
+    int claimOffset() {
+        return sink.claimOffset();
+    }
+
+    long commit(boolean endsGroup) {
+        lastPosition = sink.commit(endsGroup);
+        if (!isGroupOpen) {
+            groupPosition = lastPosition;
+        }
+        isGroupOpen = !endsGroup;
+        if (scope.level() == Durability.FSYNC) {
+            requiredLevel = DurabilityLevel.FSYNC;
+        }
+        hasDeferrable |= scope.isDeferrable();
+        hasUrgent |= !scope.isDeferrable();
+        return lastPosition;
+    }
+
+    /** A task that writes effects. */
+    @FunctionalInterface
+    public interface WriteTask<E extends Exception> {
+        void run() throws E;
+    }
+
+    /** Puts effects that would be separate groups into one group with the next effect, which must end that group. */
+    public <E extends Exception> void joinNext(WriteTask<E> writing) throws E {
+        isJoining = true;
+        try {
+            writing.run();
+        } finally {
+            isJoining = false;
+            isEndAwaited = isGroupOpen;
+        }
+    }
+
+    /** Commits an effect that is its own group. Inside another group, it would end that group prematurely. */
+    private long commitAsOwnGroup() {
+        assert isJoining || isEndAwaited || !isGroupOpen : "previous group is still open";
+        isEndAwaited = false;
+        return commit(!isJoining);
+    }
+
+    MutableDirectBuffer claim(int type, int length) {
+        return sink.claim(type, length);
+    }
+
+    /** The location of an encoded message, and the {@link MessageChecksum} that arrived with it. */
+    public record StoredMessage(DirectBuffer buffer, int offset, int length, int checksum) {
+        /** A message without a checksum; one is computed when it is stored or sent. */
+        public StoredMessage(DirectBuffer buffer, int offset, int length) {
+            this(buffer, offset, length, MessageChecksum.NONE);
+        }
+
+        /** Returns a new view of the message's fields, as {@link EncodedMessage#of} does. */
+        public EncodedMessage decode() {
+            return EncodedMessage.of(buffer, offset, length);
+        }
+
+        /** Returns a copy of the message's bytes. */
+        public byte[] bytes() {
+            byte[] bytes = new byte[length];
+            buffer.getBytes(offset, bytes);
+            return bytes;
+        }
+
+        /** Whether the bytes match the checksum; true if there is no checksum. */
+        public boolean isIntact() {
+            return MessageChecksum.matches(checksum, buffer, offset, length);
+        }
+
+        /** The checksum to store or send with the message. An existing checksum is never recomputed. */
+        public int checksumToKeep() {
+            return checksum != MessageChecksum.NONE ? checksum : MessageChecksum.of(buffer, offset, length);
+        }
+    }
+}

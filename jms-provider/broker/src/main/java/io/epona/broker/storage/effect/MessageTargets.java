@@ -1,0 +1,48 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.effects.GroupSizeEncodingDecoder;
+import io.epona.broker.effects.MessageRelocatedDecoder.TargetsDecoder;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
+
+/**
+ * A flyweight over the queues that a record puts its messages into. The generated decoders can iterate over them only
+ * once, so this reads at their offsets. Not thread-safe.
+ */
+public final class MessageTargets {
+    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+
+    private final GroupSizeEncodingDecoder group = new GroupSizeEncodingDecoder();
+    private boolean hasDeliveryState;
+
+    /** @param hasNewDeliveryState whether a delivery count and a due time follow each queue number */
+    MessageTargets wrap(DirectBuffer buffer, int offset, boolean hasNewDeliveryState) {
+        group.wrap(buffer, offset);
+        hasDeliveryState = hasNewDeliveryState;
+        return this;
+    }
+
+    public int count() {
+        return group.numInGroup();
+    }
+
+    /** The number of a queue or durable subscription. */
+    public int queue(int index) {
+        return group.buffer().getInt(offset(index) + TargetsDecoder.queueEncodingOffset(), ORDER);
+    }
+
+    public int deliveryCount(int index) {
+        int field = offset(index) + TargetsDecoder.deliveryCountEncodingOffset();
+        return hasDeliveryState ? Short.toUnsignedInt(group.buffer().getShort(field, ORDER)) : 0;
+    }
+
+    /** @param sentDueMs the message's own due time, which applies unless the record has one for each queue */
+    public long dueMs(int index, long sentDueMs) {
+        int field = offset(index) + TargetsDecoder.dueMsEncodingOffset();
+        return hasDeliveryState ? group.buffer().getLong(field, ORDER) : sentDueMs;
+    }
+
+    private int offset(int index) {
+        return group.offset() + GroupSizeEncodingDecoder.ENCODED_LENGTH + index * group.blockLength();
+    }
+}

@@ -1,0 +1,61 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.MessagesReturnedEncoder;
+import io.epona.protocol.Durability;
+import org.agrona.MutableDirectBuffer;
+
+/** Records that messages were requeued. No client waits for that, so it requests no fsync of its own. */
+public final class RequeueRecordEncoder {
+    private static final int MAX_MESSAGES = 2048;
+
+    private final JournalEffectWriter effects;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final MessagesReturnedEncoder encoder = new MessagesReturnedEncoder();
+
+    public RequeueRecordEncoder(JournalEffectWriter effects) {
+        this.effects = effects;
+    }
+
+    /** Records requeued messages of a queue: nothing for an empty list, several records for a long one. */
+    public void messagesReturned(int queue, RequeuedMessages messages) {
+        if (messages.size() > 0) {
+            effects.require(Durability.OS).run(() -> messagesRescheduled(queue, messages));
+        }
+    }
+
+    /** Records new due times for messages of a queue. A client may be waiting for that to be durable. */
+    public void messagesRescheduled(int queue, RequeuedMessages messages) {
+        for (int start = 0; start < messages.size(); start += MAX_MESSAGES) {
+            write(queue, messages, start, Math.min(messages.size(), start + MAX_MESSAGES), true);
+        }
+    }
+
+    /**
+     * Records the delivery counts and due times of a few messages of a queue, in one record.
+     *
+     * @param endsGroup false if the next effect belongs to the same group
+     */
+    public void write(int queue, RequeuedMessages messages, boolean endsGroup) {
+        write(queue, messages, 0, messages.size(), endsGroup);
+    }
+
+    private void write(int queue, RequeuedMessages messages, int start, int end, boolean endsGroup) {
+        int length = MessageHeaderEncoder.ENCODED_LENGTH
+                + MessagesReturnedEncoder.BLOCK_LENGTH
+                + MessagesReturnedEncoder.MessagesEncoder.HEADER_SIZE
+                + (end - start) * MessagesReturnedEncoder.MessagesEncoder.sbeBlockLength();
+        MutableDirectBuffer buffer = effects.claim(MessagesReturnedEncoder.TEMPLATE_ID, length);
+        MessagesReturnedEncoder.MessagesEncoder group = encoder.wrapAndApplyHeader(
+                        buffer, effects.claimOffset(), header)
+                .queue(queue)
+                .messagesCount(end - start);
+        for (int i = start; i < end; i++) {
+            group.next()
+                    .number(messages.number(i))
+                    .deliveryCount(messages.deliveryCount(i))
+                    .dueMs(messages.dueMs(i));
+        }
+        effects.commit(endsGroup);
+    }
+}

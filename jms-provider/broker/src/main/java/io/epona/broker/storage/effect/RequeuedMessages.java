@@ -1,0 +1,40 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+
+/** Messages of one queue that were requeued together, for {@link RequeueRecordEncoder}. Not thread-safe. */
+public final class RequeuedMessages {
+    private final LongArrayList numbers = new LongArrayList();
+    private final IntArrayList deliveryCounts = new IntArrayList();
+    private final LongArrayList duesMs = new LongArrayList();
+
+    public void clear() {
+        numbers.clear();
+        deliveryCounts.clear();
+        duesMs.clear();
+    }
+
+    /** @param dueMs when the message may be redelivered, 0 for immediately */
+    public void add(long number, int deliveryCount, long dueMs) {
+        numbers.addLong(number);
+        deliveryCounts.addInt(deliveryCount);
+        duesMs.addLong(dueMs);
+    }
+
+    int size() {
+        return numbers.size();
+    }
+
+    long number(int i) {
+        return numbers.getLong(i);
+    }
+
+    int deliveryCount(int i) {
+        return deliveryCounts.getInt(i);
+    }
+
+    long dueMs(int i) {
+        return duesMs.getLong(i);
+    }
+}

@@ -1,0 +1,162 @@
+package io.epona.broker.storage.effect;
+
+import io.epona.broker.effects.BranchAcknowledgedEncoder;
+import io.epona.broker.effects.BranchCompletedEncoder;
+import io.epona.broker.effects.BranchForgottenEncoder;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.effects.BranchPendingEncoder;
+import io.epona.broker.effects.BranchPreparedEncoder;
+import io.epona.broker.effects.BranchSentEncoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.protocol.BranchXid;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.nio.charset.StandardCharsets;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes the effects of XA branches through an {@link JournalEffectWriter}. */
+public final class XaBranchRecordEncoder {
+    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+    /** Maximum count of message numbers in one record. */
+    private static final int MAX_NUMBERS = 4096;
+
+    private final JournalEffectWriter effects;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final BranchSentEncoder sent = new BranchSentEncoder();
+    private final BranchPendingEncoder pending = new BranchPendingEncoder();
+    private final BranchAcknowledgedEncoder acknowledged = new BranchAcknowledgedEncoder();
+    private final BranchPreparedEncoder prepared = new BranchPreparedEncoder();
+    private final BranchCompletedEncoder completed = new BranchCompletedEncoder();
+    private final BranchForgottenEncoder forgotten = new BranchForgottenEncoder();
+
+    public XaBranchRecordEncoder(JournalEffectWriter effects) {
+        this.effects = effects;
+    }
+
+    /**
+     * The owner and start time of a branch.
+     *
+     * @param clientId the JMS client id of the connection that started the branch, empty for none
+     */
+    public record BranchOrigin(ConnectionId connection, String clientId, long startedMs) {}
+
+    /** Records a message sent by a branch that is being prepared. Leaves the group open. */
+    public void sent(long branch, StoredMessage message) {
+        int length =
+                HEADER + BranchSentEncoder.BLOCK_LENGTH + BranchSentEncoder.messageHeaderLength() + message.length();
+        MutableDirectBuffer buffer = effects.claim(BranchSentEncoder.TEMPLATE_ID, length);
+        sent.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .branch(branch)
+                .checksum(message.checksumToKeep())
+                .putMessage(message.buffer(), message.offset(), message.length());
+        effects.commit(false);
+    }
+
+    /** Records that a large transaction belongs to a branch that is being prepared. Leaves the group open. */
+    public void pending(long branch, long transaction) {
+        MutableDirectBuffer buffer =
+                effects.claim(BranchPendingEncoder.TEMPLATE_ID, HEADER + BranchPendingEncoder.BLOCK_LENGTH);
+        pending.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .branch(branch)
+                .transaction(transaction);
+        effects.commit(false);
+    }
+
+    /** Records the messages of a queue that a branch being prepared has locked. Leaves the group open. */
+    public void acknowledged(long branch, int queue, LongArrayList numbers) {
+        for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
+            int count = Math.min(MAX_NUMBERS, numbers.size() - start);
+            int length = HEADER
+                    + BranchAcknowledgedEncoder.BLOCK_LENGTH
+                    + BranchAcknowledgedEncoder.NumbersEncoder.HEADER_SIZE
+                    + count * BranchAcknowledgedEncoder.NumbersEncoder.sbeBlockLength();
+            MutableDirectBuffer buffer = effects.claim(BranchAcknowledgedEncoder.TEMPLATE_ID, length);
+            BranchAcknowledgedEncoder.NumbersEncoder group = acknowledged
+                    .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                    .branch(branch)
+                    .queue(queue)
+                    .numbersCount(count);
+            for (int i = start; i < start + count; i++) {
+                group.next().number(numbers.getLong(i));
+            }
+            effects.commit(false);
+        }
+    }
+
+    /**
+     * Records that a branch is prepared, and ends the group.
+     *
+     * @param producers ids of the participating sessions
+     */
+    public void prepared(long branch, BranchXid xid, BranchOrigin origin, long preparedMs, LongArrayList producers) {
+        byte[] globalId = xid.getGlobalTransactionId();
+        byte[] qualifier = xid.getBranchQualifier();
+        byte[] clientId = origin.clientId().getBytes(StandardCharsets.UTF_8);
+        int length = HEADER
+                + BranchPreparedEncoder.BLOCK_LENGTH
+                + BranchPreparedEncoder.ProducersEncoder.HEADER_SIZE
+                + producers.size() * BranchPreparedEncoder.ProducersEncoder.sbeBlockLength()
+                + BranchPreparedEncoder.globalIdHeaderLength()
+                + globalId.length
+                + BranchPreparedEncoder.qualifierHeaderLength()
+                + qualifier.length
+                + BranchPreparedEncoder.clientIdHeaderLength()
+                + clientId.length;
+        MutableDirectBuffer buffer = effects.claim(BranchPreparedEncoder.TEMPLATE_ID, length);
+        prepared.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .branch(branch)
+                .startedMs(origin.startedMs())
+                .preparedMs(preparedMs)
+                .connectionIdHigh(origin.connection().high())
+                .connectionIdLow(origin.connection().low())
+                .formatId(xid.getFormatId());
+        BranchPreparedEncoder.ProducersEncoder group = prepared.producersCount(producers.size());
+        for (int i = 0; i < producers.size(); i++) {
+            group.next().producerId(producers.getLong(i));
+        }
+        prepared.putGlobalId(globalId, 0, globalId.length)
+                .putQualifier(qualifier, 0, qualifier.length)
+                .putClientId(clientId, 0, clientId.length);
+        effects.commit(true);
+    }
+
+    /** Records the outcome of a branch, and ends the group. */
+    public void completed(BranchXid xid, BranchOutcome outcome, long completedMs) {
+        byte[] globalId = xid.getGlobalTransactionId();
+        byte[] qualifier = xid.getBranchQualifier();
+        int length = HEADER
+                + BranchCompletedEncoder.BLOCK_LENGTH
+                + BranchCompletedEncoder.globalIdHeaderLength()
+                + globalId.length
+                + BranchCompletedEncoder.qualifierHeaderLength()
+                + qualifier.length;
+        MutableDirectBuffer buffer = effects.claim(BranchCompletedEncoder.TEMPLATE_ID, length);
+        completed
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .outcome(outcome)
+                .completedMs(completedMs)
+                .formatId(xid.getFormatId())
+                .putGlobalId(globalId, 0, globalId.length)
+                .putQualifier(qualifier, 0, qualifier.length);
+        effects.commit(true);
+    }
+
+    /** Records that the outcome of a branch is no longer needed. */
+    public void forgotten(BranchXid xid) {
+        byte[] globalId = xid.getGlobalTransactionId();
+        byte[] qualifier = xid.getBranchQualifier();
+        int length = HEADER
+                + BranchForgottenEncoder.BLOCK_LENGTH
+                + BranchForgottenEncoder.globalIdHeaderLength()
+                + globalId.length
+                + BranchForgottenEncoder.qualifierHeaderLength()
+                + qualifier.length;
+        MutableDirectBuffer buffer = effects.claim(BranchForgottenEncoder.TEMPLATE_ID, length);
+        forgotten
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                .formatId(xid.getFormatId())
+                .putGlobalId(globalId, 0, globalId.length)
+                .putQualifier(qualifier, 0, qualifier.length);
+        effects.commit(true);
+    }
+}

@@ -1,0 +1,85 @@
+package io.epona.broker.storage.index;
+
+import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.journal.JournalSegment;
+import java.util.Arrays;
+
+/**
+ * Uses the segment indexes to rule out messages that a selector cannot match, without reading them. Caches the result
+ * for one segment. Records never change, so a consumer can keep one instance for its lifetime. Event loop only.
+ */
+public final class SelectorIndexPrefilter {
+    /** An index lookup takes about as long as reading this many bytes, so a queue with less in a segment skips it. */
+    private static final int FIRST_LENGTH = 32 * 1024;
+
+    /**
+     * A segment without a usable index may get one while it is read, so the lookup is retried after this many bytes.
+     */
+    private static final int AGAIN_LENGTH = 16 * 1024 * 1024;
+
+    /** The minimum cost of a message: a smaller one is not much faster to read. */
+    private static final int LEAST_LENGTH = 1024;
+
+    private final IndexedJournal log;
+    private final MessageSelector selector;
+
+    /** The cached index result, which applies from {@link #matchesBase} on; null if there is none. */
+    private IndexMatches matches;
+
+    private long matchesBase;
+
+    // The segment whose messages pass unfiltered for lack of an index result, and the bytes left until a lookup.
+    private long readBase;
+    private long readEnd;
+    private long leftLength;
+
+    SelectorIndexPrefilter(IndexedJournal log, MessageSelector selector) {
+        this.log = log;
+        this.selector = selector;
+    }
+
+    /**
+     * Whether a message may match and has to be read. Blocks during an index lookup.
+     *
+     * @param position the position of its record, negative for a message in memory
+     * @param budget is charged for index lookups
+     */
+    public boolean mayMatch(long position, int length, QueueScanBudget budget) {
+        if (position >= 0 && !isKnown(position) && isWorthLookup(position, length)) {
+            lookUp(position, budget);
+        }
+        return !isKnown(position) || Arrays.binarySearch(matches.positions(), position) >= 0;
+    }
+
+    private boolean isKnown(long position) {
+        return matches != null && position >= matchesBase && position < matches.end();
+    }
+
+    private boolean isWorthLookup(long position, int length) {
+        if (!log.hasIndexes()) {
+            return false;
+        }
+        if (position < readBase || position >= readEnd) {
+            JournalSegment segment = log.journal().segment(position);
+            readBase = segment.basePosition();
+            readEnd = readBase + segment.length();
+            leftLength = FIRST_LENGTH;
+        }
+        leftLength -= Math.max(LEAST_LENGTH, length);
+        return leftLength < 0;
+    }
+
+    private void lookUp(long position, QueueScanBudget budget) {
+        leftLength = AGAIN_LENGTH;
+        // Properties may have been declared since the last time.
+        MessageIndexQuery query = log.queryFor(selector);
+        IndexMatches found = query == null ? null : log.find(log.journal().segment(position), query);
+        if (found != null) {
+            budget.chargeMessage(FIRST_LENGTH, found.positions().length);
+            matches = found;
+            matchesBase = readBase;
+        }
+    }
+}

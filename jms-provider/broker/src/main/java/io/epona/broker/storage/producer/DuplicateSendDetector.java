@@ -1,0 +1,268 @@
+package io.epona.broker.storage.producer;
+
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Tracks each producer's last appended sequence number and its rejected sequences, in order to detect duplicate sends.
+ * Rebuilt from the journal. Event loop only.
+ *
+ * <p>It forgets old rejections, and producers that have had no session for the retention time. {@link ProducerOutcomes}
+ * says so, since a client would otherwise take the first for successes and resend the messages of the second.
+ */
+public final class DuplicateSendDetector implements JournaledState {
+    private static final long NOWHERE = Long.MAX_VALUE;
+
+    /** The approximate size of one producer's record in the log. */
+    private static final int RECORD_LENGTH = 48;
+
+    private static final int PRODUCER_BYTES = 256;
+    private static final int RANGE_BYTES = 96;
+
+    private final Long2ObjectHashMap<ProducerState> byId = new Long2ObjectHashMap<>();
+    /** The producers without a session, and since when, oldest first. */
+    private final Map<Long, Long> abandonedNs = new LinkedHashMap<>();
+    /** The producers that lost their session in this duty cycle. Their retention starts at its end. */
+    private final Set<Long> newlyAbandoned = new LinkedHashSet<>();
+
+    private final long retentionMs;
+    private final int rejectionLimit;
+    /** The number of rejection ranges over all producers. */
+    private long rangeCount;
+
+    /**
+     * @param retentionMs how long a producer without a session is remembered
+     * @param rejectionLimit how many rejections are remembered per producer
+     */
+    public DuplicateSendDetector(long retentionMs, int rejectionLimit) {
+        this.retentionMs = retentionMs;
+        this.rejectionLimit = rejectionLimit;
+    }
+
+    private static final class ProducerState {
+        private long lastSequence;
+        /** The journal positions of the last sequence and of the oldest recorded rejection. */
+        private long position = NOWHERE;
+
+        private long rejectedPosition = NOWHERE;
+        private RejectedSendSequences rejections;
+        /** The first rejected sequence that is not in the journal yet. */
+        private long firstUnrecorded = NOWHERE;
+    }
+
+    private ProducerState progress(long producerId) {
+        ProducerState progress = byId.get(producerId);
+        if (progress == null) {
+            progress = new ProducerState();
+            byId.put(producerId, progress);
+        }
+        return progress;
+    }
+
+    /** A copy of the ids of all known producers. */
+    public List<Long> producerIds() {
+        return List.copyOf(byId.keySet());
+    }
+
+    /** The last sequence of the producer, 0 if it has none. */
+    public long lastSequence(long producerId) {
+        ProducerState progress = byId.get(producerId);
+        return progress == null ? 0 : progress.lastSequence;
+    }
+
+    /** Notes that a sequence was processed without writing to the journal. */
+    public void advance(long producerId, long sequence) {
+        ProducerState progress = progress(producerId);
+        progress.lastSequence = Math.max(progress.lastSequence, sequence);
+    }
+
+    /** Notes that a sequence was appended to the journal at a position. */
+    public void advance(long producerId, long sequence, long position) {
+        ProducerState progress = progress(producerId);
+        // Compaction rewrites older sequences.
+        if (sequence >= progress.lastSequence) {
+            progress.lastSequence = sequence;
+            progress.position = position;
+        }
+    }
+
+    /** Notes a rejected sequence that the journal records at a position. */
+    public void reject(long producerId, long sequence, ErrorCode code, long position) {
+        advance(producerId, sequence, position);
+        ProducerState progress = byId.get(producerId);
+        addRejection(progress, sequence, code);
+        progress.rejectedPosition = Math.min(progress.rejectedPosition, position);
+    }
+
+    /** Notes a rejected sequence that {@link #recordPendingRejections} writes to the journal later. */
+    public void rejectUnrecorded(long producerId, long sequence, ErrorCode code) {
+        advance(producerId, sequence);
+        ProducerState progress = byId.get(producerId);
+        addRejection(progress, sequence, code);
+        progress.firstUnrecorded = Math.min(progress.firstUnrecorded, sequence);
+    }
+
+    private void addRejection(ProducerState progress, long sequence, ErrorCode code) {
+        if (progress.rejections == null) {
+            progress.rejections = new RejectedSendSequences(rejectionLimit);
+        }
+        rangeCount -= progress.rejections.rangeCount();
+        progress.rejections.add(sequence, code);
+        rangeCount += progress.rejections.rangeCount();
+    }
+
+    /** The bytes that all producers count against the heap budget. */
+    public long heapBytes() {
+        return (long) PRODUCER_BYTES * byId.size() + RANGE_BYTES * rangeCount;
+    }
+
+    private ProducerState remove(long producerId) {
+        ProducerState progress = byId.remove(producerId);
+        if (progress != null && progress.rejections != null) {
+            rangeCount -= progress.rejections.rangeCount();
+        }
+        return progress;
+    }
+
+    /** Why a processed sequence was rejected: null if it was not, {@code OUTCOME_UNKNOWN} if that is forgotten. */
+    public ErrorCode rejection(long producerId, long sequence) {
+        ProducerState progress = byId.get(producerId);
+        return progress == null || progress.rejections == null ? null : progress.rejections.get(sequence);
+    }
+
+    /**
+     * Writes a producer's rejections that are not in the journal yet. Must precede any effect that would make the
+     * rejected sequences appear accepted.
+     */
+    public void recordPendingRejections(long producerId, JournalEffectWriter effects) {
+        ProducerState progress = byId.get(producerId);
+        if (progress == null || progress.firstUnrecorded == NOWHERE) {
+            return;
+        }
+        // A part of a full table would not look full after a crash, and the evicted rejections would count as
+        // successes.
+        long first = effects.sequencesRejected(producerId, progress.rejections.from(progress.firstUnrecorded));
+        progress.rejectedPosition = Math.min(progress.rejectedPosition, first);
+        progress.firstUnrecorded = NOWHERE;
+    }
+
+    /** A producer's rejected sequences with their reasons, in order; only the latest if there are very many. */
+    public Map<Long, ErrorCode> rejections(long producerId) {
+        ProducerState progress = byId.get(producerId);
+        return progress == null || progress.rejections == null ? Map.of() : progress.rejections.all();
+    }
+
+    /** A snapshot of what is known about a producer's sequences. */
+    public ProducerOutcomes outcomes(long producerId) {
+        ProducerState progress = byId.get(producerId);
+        long unknownTo = progress == null || progress.rejections == null ? 0 : progress.rejections.unknownTo();
+        return new ProducerOutcomes(lastSequence(producerId), rejections(producerId), unknownTo, retentionMs);
+    }
+
+    /** Forgets a producer, and returns whether it had a sequence. */
+    public boolean forget(long producerId) {
+        adopt(producerId);
+        ProducerState progress = remove(producerId);
+        return progress != null && progress.lastSequence != 0;
+    }
+
+    /** Notes that a producer's session has ended; its client may still resume it. */
+    public void abandon(long producerId) {
+        if (byId.containsKey(producerId)) {
+            abandonedNs.remove(producerId);
+            newlyAbandoned.add(producerId);
+        }
+    }
+
+    /** Marks all producers as abandoned, as at startup. */
+    public void abandonAll() {
+        newlyAbandoned.addAll(byId.keySet());
+    }
+
+    /** Notes that a producer has a session. */
+    public void adopt(long producerId) {
+        abandonedNs.remove(producerId);
+        newlyAbandoned.remove(producerId);
+    }
+
+    /**
+     * Forgets the producers that have been abandoned for the retention time. Call it at the end of each duty cycle.
+     *
+     * @param nowNs a monotonic time: clients rely on the retention, so a step of the wall clock must not shorten it
+     * @param limit the maximum number of producers in this call
+     * @return whether none are left to forget
+     */
+    public boolean forgetAbandoned(long nowNs, JournalEffectWriter effects, int limit) {
+        for (Iterator<Long> each = newlyAbandoned.iterator(); each.hasNext(); each.remove()) {
+            abandonedNs.put(each.next(), nowNs);
+        }
+        int left = limit;
+        for (Iterator<Map.Entry<Long, Long>> each = abandonedNs.entrySet().iterator(); each.hasNext(); ) {
+            Map.Entry<Long, Long> first = each.next();
+            if (TimeUnit.NANOSECONDS.toMillis(nowNs - first.getValue()) < retentionMs) {
+                return true;
+            } else if (left-- == 0) {
+                return false;
+            }
+            each.remove();
+            remove(first.getKey());
+            effects.producerForgotten(first.getKey());
+        }
+        return true;
+    }
+
+    @Override
+    public long recordedLength() {
+        return (long) byId.size() * RECORD_LENGTH;
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
+        byId.forEachLong((producerId, progress) -> statements.add(to -> {
+            recordRejections(producerId, progress, to);
+            to.producerAdvanced(producerId, progress.lastSequence);
+        }));
+        return statements;
+    }
+
+    @Override
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
+        int[] left = {limit};
+        byId.forEachLong((producerId, progress) -> {
+            boolean isDue = progress.position < position || progress.rejectedPosition < position;
+            if (left[0] > 0 && isDue) {
+                progress.rejectedPosition = recordRejections(producerId, progress, effects);
+                progress.firstUnrecorded = NOWHERE;
+                effects.producerAdvanced(producerId, progress.lastSequence);
+                progress.position = effects.lastPosition();
+                left[0]--;
+            }
+        });
+        return left[0] > 0;
+    }
+
+    /** @return the position of the first record written */
+    private static long recordRejections(long producerId, ProducerState progress, JournalEffectWriter effects) {
+        long first = NOWHERE;
+        if (progress.rejections != null) {
+            for (Map.Entry<Long, ErrorCode> rejection :
+                    progress.rejections.all().entrySet()) {
+                effects.sequenceRejected(producerId, rejection.getKey(), rejection.getValue());
+                first = Math.min(first, effects.lastPosition());
+            }
+        }
+        return first;
+    }
+}

@@ -1,9 +1,0 @@
-package io.epona.broker.store;
-
-/** The 128-bit id of a client connection, which stays the same across reconnects. */
-public record ConnectionId(long high, long low) {
-    @Override
-    public String toString() {
-        return String.format("%016x%016x", high, low);
-    }
-}

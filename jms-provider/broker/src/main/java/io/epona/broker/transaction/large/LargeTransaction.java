@@ -1,0 +1,117 @@
+package io.epona.broker.transaction.large;
+
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The sends of an open transaction that do not fit in memory. They are journaled but invisible, and only their queue
+ * entries are in memory. Here a message's number is its ordinal within the transaction.
+ */
+public final class LargeTransaction {
+    private final long number;
+    private final List<DestinationSends> parts = new ArrayList<>();
+    /** The parts whose destinations survive a restart. */
+    private final Int2ObjectHashMap<DestinationSends> byDestination = new Int2ObjectHashMap<>();
+
+    private long lastOrdinal;
+
+    /** @param number identifies the transaction in the journal */
+    LargeTransaction(long number) {
+        this.number = number;
+    }
+
+    /**
+     * The sends to one destination.
+     *
+     * @param ordinal the index of this part in the transaction, from 0
+     * @param destination the number of the queue or topic; 0 if it does not survive a restart
+     * @param target null if it must be resolved again, as after a restart
+     */
+    public record DestinationSends(int ordinal, int destination, SendDestination target, MessageQueue messages) {}
+
+    public long number() {
+        return number;
+    }
+
+    public List<DestinationSends> parts() {
+        return parts;
+    }
+
+    /** The part for a target, created on demand. */
+    DestinationSends part(SendDestination target) {
+        if (target.number() != 0) {
+            DestinationSends known = byDestination.get(target.number());
+            return known != null ? known : add(target.number(), target);
+        }
+        for (DestinationSends part : parts) {
+            if (part.target() == target) {
+                return part;
+            }
+        }
+        return add(0, target);
+    }
+
+    /** The part for a recovered destination number, created on demand. */
+    public DestinationSends part(int destination) {
+        DestinationSends known = byDestination.get(destination);
+        return known != null ? known : add(destination, null);
+    }
+
+    private DestinationSends add(int destination, SendDestination target) {
+        MessageQueue messages = new MessageQueue(destination, "transaction " + number, true, work -> {});
+        DestinationSends part = new DestinationSends(parts.size(), destination, target, messages);
+        parts.add(part);
+        if (destination != 0) {
+            byDestination.put(destination, part);
+        }
+        return part;
+    }
+
+    /** Allocates the ordinal of the next message. */
+    long nextOrdinal() {
+        return ++lastOrdinal;
+    }
+
+    /** Ensures that later ordinals are greater than this recovered one. */
+    public void resumeAfter(long messageOrdinal) {
+        lastOrdinal = Math.max(lastOrdinal, messageOrdinal);
+    }
+
+    public long lastOrdinal() {
+        return lastOrdinal;
+    }
+
+    public int count() {
+        long count = 0;
+        for (DestinationSends part : parts) {
+            count += part.messages().messageCount();
+        }
+        return (int) Math.min(Integer.MAX_VALUE, count);
+    }
+
+    long length() {
+        long length = 0;
+        for (DestinationSends part : parts) {
+            length += part.messages().byteCount();
+        }
+        return length;
+    }
+
+    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
+    public SendDestination deletedTarget() {
+        for (DestinationSends part : parts) {
+            if (part.target() != null && part.target().failsTransactions()) {
+                return part.target();
+            }
+        }
+        return null;
+    }
+
+    public void audit(ReferenceCountCheck audit) {
+        parts.forEach(part -> audit.addUnserved(part.messages()));
+    }
+}

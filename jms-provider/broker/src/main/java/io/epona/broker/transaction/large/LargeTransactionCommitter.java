@@ -1,0 +1,180 @@
+package io.epona.broker.transaction.large;
+
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
+import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Commits large transactions: numbers their messages and adds them to their queues, which deliver them once the commit
+ * is durable.
+ */
+public final class LargeTransactionCommitter {
+    private final LargeTransactionStore store;
+    private final SentMessageRouter router;
+    private final QueuedMessageReader reader;
+    private final JournalEffectWriter effects;
+    private final JournalReferenceCounts references;
+
+    private record Route(SendDestination target, List<MessageQueue> queues) {}
+
+    public LargeTransactionCommitter(
+            LargeTransactionStore store,
+            SentMessageRouter router,
+            QueuedMessageReader reader,
+            JournalEffectWriter effects,
+            JournalReferenceCounts references) {
+        this.store = store;
+        this.router = router;
+        this.reader = reader;
+        this.effects = effects;
+        this.references = references;
+    }
+
+    /**
+     * Resolves a transaction's targets. This may create destinations, so no record group may be open.
+     *
+     * @param sender null if it is no longer known
+     * @return commits the transaction, within a record group that the caller ends
+     */
+    public Runnable prepare(LargeTransaction transaction, SendingConnectionIdentity sender) {
+        assert !effects.isGroupOpen();
+        Route[] routes = new Route[transaction.parts().size()];
+        for (DestinationSends part : transaction.parts()) {
+            routes[part.ordinal()] = route(part);
+        }
+        return () -> commit(transaction, sender, routes);
+    }
+
+    private void commit(LargeTransaction transaction, SendingConnectionIdentity sender, Route[] routes) {
+        IntArrayList pairs = new IntArrayList();
+        IntArrayList destinations = new IntArrayList();
+        for (DestinationSends part : transaction.parts()) {
+            SendDestination target = routes[part.ordinal()].target();
+            if (target != null) {
+                router.onPublished(target, part.messages().messageCount());
+                destinations.addInt(target.number());
+            }
+            for (MessageQueue queue : routes[part.ordinal()].queues()) {
+                if (queue.isDurable() && part.destination() != 0) {
+                    pairs.addInt(part.destination());
+                    pairs.addInt(queue.number());
+                }
+            }
+        }
+        long shift = router.takeNumber();
+        router.resumeAfter(shift + transaction.lastOrdinal());
+        new LargeTransactionRecordEncoder(effects).committed(transaction.number(), shift, pairs, false);
+        long position = effects.lastPosition();
+        // The messages that a selector keeps out of a queue.
+        Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
+        List<MessageQueue> scratch = new ArrayList<>();
+        LargeTransactionIterator walk = new LargeTransactionIterator(transaction.parts());
+        while (walk.next()) {
+            Route route = routes[walk.part().ordinal()];
+            long number = shift + walk.chunk().number(walk.index());
+            List<MessageQueue> queues = route.queues();
+            if (route.target() != null && route.target().isSelective()) {
+                StoredMessage message = reader.pending(walk.chunk(), walk.index());
+                // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
+                queues = message == null ? queues : route.target().selected(message, sender, scratch);
+                exclude(route.queues(), queues, number, excluded);
+            }
+            if (route.target() != null
+                    && !QueueEntryAttributes.isSpilled(walk.chunk().traits(walk.index()))) {
+                router.onCommitted(route.target(), number, walk.chunk().length(walk.index()));
+            }
+            move(walk, number, queues);
+        }
+        excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers, false));
+        for (Route route : routes) {
+            route.queues().forEach(queue -> queue.withhold(shift + 1, position));
+        }
+        store.end(transaction, shift, position, destinations);
+    }
+
+    private Route route(DestinationSends part) {
+        SendDestination target = part.target();
+        try {
+            if (target == null || target.isDeleted()) {
+                StoredMessage first = firstIntact(part);
+                if (first == null) {
+                    return new Route(null, List.of());
+                }
+                target = router.route(first, null, DestinationAuthorizer.BROKER);
+            }
+            // Unfiltered: selectors are evaluated per message.
+            return new Route(target, List.copyOf(target.queues()));
+        } catch (RequestRejectedException e) {
+            // The send was accepted earlier, so its destination has since been forbidden or deleted.
+            router.logRejection("large transaction", e);
+            return new Route(null, List.of());
+        }
+    }
+
+    /** Returns null if all messages are corrupt and the destination is unknown; they are then quarantined. */
+    private StoredMessage firstIntact(DestinationSends part) {
+        for (LargeTransactionIterator walk = new LargeTransactionIterator(List.of(part)); walk.next(); ) {
+            StoredMessage message = reader.pending(walk.chunk(), walk.index());
+            if (message != null) {
+                return message;
+            }
+        }
+        part.messages().forEach(reader::quarantinePending);
+        return null;
+    }
+
+    private void move(LargeTransactionIterator walk, long number, List<MessageQueue> queues) {
+        QueueEntryChunk chunk = walk.chunk();
+        int index = walk.index();
+        references.release(chunk, index);
+        boolean isSpilled =
+                QueueEntryAttributes.isSpilled(chunk.traits(index)) || !SentMessageRouter.hasDurableQueue(queues);
+        int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
+        long group = MessageGroupKey.asSent(chunk.group(index));
+        for (int i = 0; i < queues.size(); i++) {
+            references.retain(chunk.position(index), QueueEntryAttributes.share(chunk.length(index), traits));
+            queues.get(i)
+                    .add(
+                            number,
+                            chunk.position(index),
+                            chunk.length(index),
+                            walk.priority(),
+                            chunk.expirationMs(index),
+                            chunk.dueMs(index),
+                            traits);
+            if (group != MessageGroupKey.NONE) {
+                queues.get(i).setLastGroup(walk.priority(), group);
+            }
+        }
+    }
+
+    private static void exclude(
+            List<MessageQueue> queues,
+            List<MessageQueue> admitting,
+            long number,
+            Map<MessageQueue, LongArrayList> excluded) {
+        for (MessageQueue queue : queues) {
+            if (queue.isDurable() && !admitting.contains(queue)) {
+                excluded.computeIfAbsent(queue, key -> new LongArrayList()).addLong(number);
+            }
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder.BranchOrigin;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.Protocol;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** An XA transaction branch, from its start until its completion is reported. */
+public final class XaBranch {
+    /** The lifecycle state of a branch. */
+    public enum XaBranchState {
+        /** Sessions are associated with the branch, or have ended their associations. */
+        ACTIVE,
+        /** The broker has rolled the branch back, and the transaction manager has not completed it yet. */
+        ROLLED_BACK,
+        /** The branch waits for the commit or rollback decision, without a timeout. */
+        PREPARED;
+
+        boolean permits(XaBranchState next) {
+            return this == ACTIVE && next != ACTIVE;
+        }
+    }
+
+    /** The work of one session between an XA start and the following end. */
+    record XaBranchPart(long producerId, int number) {}
+
+    private final BranchXid xid;
+    private final BranchOrigin origin;
+    private final long timeoutMs;
+    private final XaBranchWork work;
+    /** The parts whose work the branch has. */
+    private final Set<XaBranchPart> parts = new HashSet<>();
+    /** Those, and the parts that are in progress or were rejected. */
+    private final Set<XaBranchPart> startedParts = new LinkedHashSet<>();
+
+    private final Set<Long> producers = new LinkedHashSet<>();
+    private final Set<XaParticipantSession> associatedSessions = new LinkedHashSet<>();
+    private XaBranchState state = XaBranchState.ACTIVE;
+    private BrokerEventLoop.Timer timer;
+    private int rollbackCode;
+    private String rollbackReason = "";
+    private long number;
+    private long preparedMs;
+    private long position;
+    private long recordedLength;
+
+    /** @param timeoutMs the time allowed until the branch is prepared; 0 for no limit */
+    public XaBranch(BranchXid xid, BranchOrigin origin, long timeoutMs, XaBranchWork work) {
+        this.xid = xid;
+        this.origin = origin;
+        this.timeoutMs = timeoutMs;
+        this.work = work;
+    }
+
+    public BranchXid xid() {
+        return xid;
+    }
+
+    public BranchOrigin origin() {
+        return origin;
+    }
+
+    public long timeoutMs() {
+        return timeoutMs;
+    }
+
+    public XaBranchWork work() {
+        return work;
+    }
+
+    public XaBranchState state() {
+        return state;
+    }
+
+    public boolean is(XaBranchState other) {
+        return state == other;
+    }
+
+    private void transitionTo(XaBranchState next) {
+        if (!state.permits(next)) {
+            throw new IllegalStateException(
+                    "illegal XA branch transition: xid=" + xid + " from=" + state + " to=" + next);
+        }
+        state = next;
+        stopTimer();
+    }
+
+    /** Sets the branch's only timer, and cancels the previous one. */
+    void startTimer(BrokerEventLoop.Timer newTimer) {
+        stopTimer();
+        timer = newTimer;
+    }
+
+    void stopTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    /** Whether the prepare record has room for this session. */
+    boolean hasRoomFor(XaParticipantSession session) {
+        return producers.size() < Protocol.MAX_GROUP_COUNT || involves(session.producerId());
+    }
+
+    /** Associates a session with the branch. */
+    void enter(XaParticipantSession session, XaBranchPart part) {
+        startedParts.add(part);
+        associatedSessions.add(session);
+        producers.add(session.producerId());
+        work.resumeGroups(session);
+    }
+
+    void leave(XaParticipantSession session) {
+        if (associatedSessions.remove(session)) {
+            work.holdGroups();
+        }
+    }
+
+    /** Whether any session is currently associated with the branch. */
+    boolean hasAssociatedSession() {
+        return !associatedSessions.isEmpty();
+    }
+
+    void addPart(XaBranchPart part) {
+        parts.add(part);
+    }
+
+    boolean hasPart(XaBranchPart part) {
+        return parts.contains(part);
+    }
+
+    Set<XaBranchPart> startedParts() {
+        return startedParts;
+    }
+
+    int partCount() {
+        return parts.size();
+    }
+
+    public void addProducer(long producerId) {
+        producers.add(producerId);
+    }
+
+    /** Whether a session has ever been associated with the branch. */
+    boolean involves(long producerId) {
+        return producers.contains(producerId);
+    }
+
+    public LongArrayList producers() {
+        LongArrayList ids = new LongArrayList();
+        producers.forEach(ids::addLong);
+        return ids;
+    }
+
+    void rollBack(int code, String reason, RedeliveryHandler returns) {
+        transitionTo(XaBranchState.ROLLED_BACK);
+        rollbackCode = code;
+        rollbackReason = reason;
+        work.undo(returns);
+    }
+
+    /** The XA code that gives the reason for the rollback. */
+    int rollbackCode() {
+        return rollbackCode;
+    }
+
+    String rollbackReason() {
+        return rollbackReason;
+    }
+
+    /** @param branchNumber identifies the branch in the journal */
+    public void prepare(long branchNumber, long nowMs) {
+        transitionTo(XaBranchState.PREPARED);
+        number = branchNumber;
+        preparedMs = nowMs;
+    }
+
+    public long number() {
+        return number;
+    }
+
+    public long preparedMs() {
+        return preparedMs;
+    }
+
+    /** The position of the first of the branch's latest journal records. The journal must be kept from there on. */
+    long position() {
+        return position;
+    }
+
+    /** The approximate size of those records. */
+    long recordedLength() {
+        return recordedLength;
+    }
+
+    void recordedAt(long newPosition, long length) {
+        position = newPosition;
+        recordedLength = length;
+    }
+}

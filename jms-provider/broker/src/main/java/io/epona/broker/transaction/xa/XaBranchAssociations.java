@@ -1,0 +1,341 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import javax.transaction.xa.XAException;
+
+/**
+ * Handles XA start and end, which associate sessions with branches. Everything that a session sends and consumes
+ * between the two belongs to the branch, and is transferred to it at the end. The branch is then independent of the
+ * session, except that it is rolled back if the session is lost before the prepare.
+ */
+public final class XaBranchAssociations {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchAssociations.class);
+
+    private final BrokerCoreSettings settings;
+    private final JournalEffectWriter effects;
+    private final HeapBudget heap;
+    private final XaBranchStore store;
+    private final XaReplayWindows windows;
+    private final BrokerEventLoop loop;
+    private final RedeliveryHandler returns;
+
+    public XaBranchAssociations(
+            BrokerCoreSettings settings,
+            JournalEffectWriter effects,
+            HeapBudget heap,
+            XaBranchStore store,
+            XaReplayWindows windows,
+            BrokerEventLoop loop,
+            RedeliveryHandler returns) {
+        this.settings = settings;
+        this.effects = effects;
+        this.heap = heap;
+        this.store = store;
+        this.windows = windows;
+        this.loop = loop;
+        this.returns = returns;
+    }
+
+    /**
+     * A session's association with a branch.
+     *
+     * @param branch null if the branch has completed and the session is replaying its work
+     * @param isRepetition whether the branch already has this part, which is therefore discarded
+     */
+    public record XaAssociation(BranchXid xid, XaBranch branch, XaBranch.XaBranchPart part, boolean isRepetition) {}
+
+    /** An XA start request. */
+    public record XaStartRequest(BranchXid xid, int part, BranchStart kind, long timeoutMs) {}
+
+    /**
+     * An XA end request.
+     *
+     * @param isRollbackOnly whether the client knows that a message it consumed was redelivered to another consumer
+     * @param ranges the consumed deliveries
+     */
+    public record XaEndRequest(
+            BranchXid xid,
+            int part,
+            BranchEnd kind,
+            boolean isRollbackOnly,
+            long sendCount,
+            Iterable<DeliveryIdRange> ranges) {}
+
+    public XaBranchStore store() {
+        return store;
+    }
+
+    XaReplayWindows windows() {
+        return windows;
+    }
+
+    public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
+        XaAssociation former = session.association();
+        if (former != null) {
+            leave(session);
+            if (former.branch() != null && former.branch().is(XaBranch.XaBranchState.ACTIVE)) {
+                rollBack(former.branch(), XAException.XA_RBPROTO, "session started another branch");
+            }
+        }
+        XaBranch branch = store.find(start.xid());
+        return switch (start.kind()) {
+            case BEGIN -> begin(session, start, branch);
+            case JOIN, RESUME -> join(session, start, branch);
+            case REPLAY -> replay(session, start, branch);
+            default ->
+                throw new ProtocolViolationException(
+                        ErrorCode.MALFORMED_FRAME, "unknown XA start kind: kind=" + start.kind());
+        };
+    }
+
+    private XaBranchResult begin(XaParticipantSession session, XaStartRequest start, XaBranch known) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(start.xid());
+        if (known != null || outcome != null && outcome.isHeuristic()) {
+            return new XaBranchResult(XAException.XAER_DUPID, "branch exists: xid=" + start.xid());
+        }
+        if (outcome != null) {
+            // The id is being reused. After a restart, the old outcome would pass for that of the new branch.
+            store.forgetOutcome(start.xid(), effects);
+        }
+        try {
+            heap.charge(HeapBudget.Use.CLIENT, ObjectSizeEstimates.BRANCH);
+        } catch (RequestRejectedException e) {
+            // A client may continue without awaiting this response. Its work is discarded, and the branch stays
+            // unknown.
+            session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
+            return new XaBranchResult(XAException.XAER_RMERR, e.code().label() + " " + e.getMessage());
+        }
+        enter(session, start, create(session, start));
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult join(XaParticipantSession session, XaStartRequest start, XaBranch known) {
+        if (known == null) {
+            return XaBranchResult.UNKNOWN;
+        } else if (known.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is prepared: xid=" + start.xid());
+        } else if (known.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            return XaBranchResult.rolledBack(known);
+        }
+        enter(session, start, known);
+        return XaBranchResult.OK;
+    }
+
+    /** A resuming client replays the work from before it was disconnected, whether or not the broker has it. The
+     * replay restores only what a restart has lost, never a branch that has completed, even if its outcome is forgotten. */
+    private XaBranchResult replay(XaParticipantSession session, XaStartRequest start, XaBranch known) {
+        if (known == null
+                && (store.outcomes().find(start.xid()) != null || windows.isSpent(part(session, start.part())))) {
+            session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
+        } else {
+            enter(session, start, known == null ? create(session, start) : known);
+        }
+        return XaBranchResult.OK;
+    }
+
+    private static XaBranch.XaBranchPart part(XaParticipantSession session, int number) {
+        return new XaBranch.XaBranchPart(session.producerId(), number);
+    }
+
+    private XaBranch create(XaParticipantSession session, XaStartRequest start) {
+        long timeoutMs = start.timeoutMs() == 0 ? settings.transactions().timeoutMs() : start.timeoutMs();
+        SendingConnectionIdentity sender = session.sender();
+        XaBranchRecordEncoder.BranchOrigin origin =
+                new XaBranchRecordEncoder.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
+        XaBranch branch = new XaBranch(start.xid(), origin, timeoutMs, store.newWork());
+        branch.startTimer(loop.schedule(timeoutMs, () -> onTimeout(branch)));
+        store.add(branch);
+        return branch;
+    }
+
+    private void enter(XaParticipantSession session, XaStartRequest start, XaBranch branch) {
+        if (branch.is(XaBranch.XaBranchState.ACTIVE) && !branch.hasRoomFor(session)) {
+            rollBack(branch, XAException.XA_RBOTHER, "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT);
+        }
+        XaBranch.XaBranchPart part = part(session, start.part());
+        boolean isRepetition = !branch.is(XaBranch.XaBranchState.ACTIVE)
+                || branch.hasPart(part)
+                || start.kind() == BranchStart.REPLAY && windows.isSpent(part);
+        if (!isRepetition) {
+            branch.enter(session, part);
+        }
+        session.associate(new XaAssociation(start.xid(), branch, part, isRepetition));
+    }
+
+    private void onTimeout(XaBranch branch) {
+        if (branch.is(XaBranch.XaBranchState.ACTIVE)) {
+            rollBack(branch, XAException.XA_RBTIMEOUT, "timeout: timeoutMs=" + branch.timeoutMs());
+            loop.requestCycle();
+        }
+    }
+
+    /** Rolls back an unprepared branch without a request from the transaction manager. */
+    void rollBack(XaBranch branch, int code, String reason) {
+        LOGGER.warn(
+                "transaction rolled back: xid={} reason={} clientId={} connection={} startedMs={}",
+                branch.xid(),
+                reason,
+                branch.origin().clientId(),
+                branch.origin().connection(),
+                branch.origin().startedMs());
+        // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The
+        // broker restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
+        windows.spend(branch);
+        store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, effects);
+        undo(branch, code, reason);
+    }
+
+    /** The branch is kept for the transaction manager, which still has to complete it. */
+    private void undo(XaBranch branch, int code, String reason) {
+        branch.rollBack(code, reason, returns);
+        branch.startTimer(loop.schedule(settings.transactions().outcomeRetentionMs(), () -> store.remove(branch)));
+    }
+
+    public XaBranchResult end(XaParticipantSession session, XaEndRequest end) {
+        XaAssociation association = session.association();
+        if (association == null || !association.xid().equals(end.xid())) {
+            // After a long outage a client reclaims the deliveries of a part, and replays only its end.
+            requeue(session, end);
+            return endedBefore(session, end);
+        }
+        XaBranch branch = association.branch();
+        leave(session);
+        XaBranchResult answer = XaBranchResult.OK;
+        if (branch == null || branch.is(XaBranch.XaBranchState.PREPARED) || association.isRepetition()) {
+            // The branch already has this work, transferred before the client was disconnected.
+            requeue(session, end);
+        } else if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            requeue(session, end);
+            answer = XaBranchResult.rolledBack(branch);
+        } else if (end.kind() == BranchEnd.FAIL) {
+            requeue(session, end);
+            undo(branch, XAException.XA_RBROLLBACK, "ended with TMFAIL");
+        } else {
+            answer = transferWork(session, end, branch);
+        }
+        session.transaction().clear();
+        return answer;
+    }
+
+    private XaBranchResult endedBefore(XaParticipantSession session, XaEndRequest end) {
+        XaBranch branch = store.find(end.xid());
+        if (branch == null) {
+            return XaBranchResult.UNKNOWN;
+        } else if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            return XaBranchResult.rolledBack(branch);
+        } else if (end.kind() == BranchEnd.FAIL && !branch.is(XaBranch.XaBranchState.PREPARED)) {
+            undo(branch, XAException.XA_RBROLLBACK, "ended with TMFAIL");
+            return XaBranchResult.OK;
+        }
+        return branch.hasPart(part(session, end.part()))
+                ? XaBranchResult.OK
+                : XaBranchResult.protocol("session is not associated with the branch: xid=" + end.xid());
+    }
+
+    private static void requeue(XaParticipantSession session, XaEndRequest end) {
+        for (DeliveryIdRange range : end.ranges()) {
+            session.requeue(range);
+        }
+    }
+
+    private XaBranchResult transferWork(XaParticipantSession session, XaEndRequest end, XaBranch branch) {
+        for (DeliveryIdRange range : end.ranges()) {
+            session.transferTo(range, branch.work());
+        }
+        TransactionSendBuffer sends = session.transaction();
+        sends.chargeFanOut(branch.work().consumedCount() > 0);
+        try {
+            sends.checkCommittable(end.sendCount());
+        } catch (RequestRejectedException e) {
+            return reject(branch, e.code(), e.getMessage());
+        }
+        if (end.isRollbackOnly()) {
+            return reject(
+                    branch,
+                    ErrorCode.TRANSACTION_ROLLED_BACK,
+                    "a consumed message was redelivered to another consumer");
+        }
+        long length = branch.work().memoryLength() + sends.memoryLength();
+        long memoryLimit = settings.limits().transactionMemory(settings.isDurable());
+        if (sends.isInMemory()
+                && settings.isDurable()
+                && (length > memoryLimit || branch.work().hasLarge())) {
+            sends.spill();
+        } else if (length > memoryLimit) {
+            String lengths = "length=" + length + " limit=" + memoryLimit;
+            return reject(branch, ErrorCode.TRANSACTION_TOO_LARGE, "transaction too large: " + lengths);
+        }
+        sends.moveTo(branch.work(), session.sender());
+        branch.addPart(part(session, end.part()));
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
+        XaBranchResult answer = XaBranchResult.rolledBack(code, text);
+        rollBack(branch, answer.code(), answer.text());
+        return answer;
+    }
+
+    /** Ends a session's association with its branch. */
+    private static void leave(XaParticipantSession session) {
+        XaAssociation association = session.association();
+        session.associate(null);
+        if (association != null && association.branch() != null) {
+            association.branch().leave(session);
+        }
+    }
+
+    /** Called when a session resumes on a new socket. It then replays the work that it has not transferred. */
+    public void onReopened(XaParticipantSession session) {
+        windows.adopt(session.producerId());
+        XaAssociation association = session.association();
+        leave(session);
+        XaBranch branch = association == null ? null : association.branch();
+        if (branch != null
+                && branch.is(XaBranch.XaBranchState.ACTIVE)
+                && branch.partCount() == 0
+                && !branch.hasAssociatedSession()) {
+            store.remove(branch);
+        }
+    }
+
+    /** Called when a session has closed. Rolls back the unprepared branches that involve it. */
+    public void onEnded(XaParticipantSession session) {
+        leave(session);
+        for (XaBranch branch : store.all().toArray(new XaBranch[0])) {
+            if (branch.is(XaBranch.XaBranchState.ACTIVE) && branch.involves(session.producerId())) {
+                rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
+            }
+        }
+        windows.abandon(session.producerId());
+    }
+
+    /** Called after {@link #onEnded} if the client will not resume the session. */
+    public void forget(XaParticipantSession session) {
+        windows.forget(session.producerId());
+    }
+
+    /** Whether a message that the session claims to hold was consumed by a branch that involves the session. */
+    public boolean holds(XaParticipantSession session, MessageQueue queue, long messageNumber) {
+        return store.holds(session.producerId(), queue, messageNumber);
+    }
+}

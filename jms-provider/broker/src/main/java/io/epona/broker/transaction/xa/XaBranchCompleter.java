@@ -1,0 +1,369 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.XaLockedMessages;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import javax.transaction.xa.XAException;
+
+/**
+ * Prepares, commits and rolls back XA branches. Outcomes are remembered, so every request can be retried if its
+ * response was lost; one that is forgotten is reported as unknown. A response is valid once the last effect is durable.
+ */
+public final class XaBranchCompleter {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchCompleter.class);
+
+    private final XaBranchAssociations branches;
+    private final JournalEffectWriter effects;
+    private final SentMessageRouter router;
+    private final LargeTransactionCommitter largeCommitter;
+    private final XaBranchDeadLetterSender deadLetters;
+    private final ProducerThrottle throttle;
+    private final MessageRemover removal;
+    private final RedeliveryHandler returns;
+    private final XaBranchStore store;
+
+    public XaBranchCompleter(
+            XaBranchAssociations branches,
+            JournalEffectWriter effects,
+            SentMessageRouter router,
+            LargeTransactionCommitter largeCommitter,
+            XaBranchDeadLetterSender deadLetters,
+            ProducerThrottle throttle,
+            MessageRemover removal,
+            RedeliveryHandler returns) {
+        this.branches = branches;
+        this.effects = effects;
+        this.router = router;
+        this.largeCommitter = largeCommitter;
+        this.deadLetters = deadLetters;
+        this.throttle = throttle;
+        this.removal = removal;
+        this.returns = returns;
+        this.store = branches.store();
+    }
+
+    /** @param parts how many parts the branch has according to the client */
+    public XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts) {
+        XaBranch branch = store.find(xid);
+        return switch (verb) {
+            case PREPARE -> branch == null ? preparedBefore(xid) : prepare(branch, parts);
+            case COMMIT -> branch == null ? committedBefore(xid, false) : commit(branch);
+            case COMMIT_ONE_PHASE -> branch == null ? committedBefore(xid, parts > 0) : commitOnePhase(branch, parts);
+            case ROLLBACK -> branch == null ? rolledBackBefore(xid) : rollBack(branch);
+            case FORGET -> forget(xid);
+            case DEAD_LETTER -> branch == null ? rolledBackBefore(xid) : deadLetter(branch);
+            case OPERATOR_COMMIT -> branch == null ? decidedBefore(xid, true) : operatorCommit(branch);
+            case OPERATOR_ROLLBACK -> branch == null ? decidedBefore(xid, false) : operatorRollBack(branch);
+            default -> throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA verb: verb=" + verb);
+        };
+    }
+
+    /** Whether preparing the branch must wait for a destination that is paused or full. */
+    public boolean shouldWait(BranchVerb verb, BranchXid xid) {
+        XaBranch branch = store.find(xid);
+        boolean isToBePrepared = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
+        if (!isToBePrepared || branch == null || !branch.is(XaBranch.XaBranchState.ACTIVE)) {
+            return false;
+        }
+        DestinationSendGate closed = branch.work().closedGate();
+        return closed != null && !closed.isRejecting();
+    }
+
+    private XaBranchResult preparedBefore(BranchXid xid) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return XaBranchResult.NO_OUTCOME;
+        } else if (outcome.isReadOnly()) {
+            return XaBranchResult.READ_ONLY;
+        } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
+            return XaBranchResult.protocol("branch is committed: xid=" + xid);
+        }
+        return outcome.isHeuristic() ? heuristic(outcome) : rolledBack(xid);
+    }
+
+    /**
+     * @param hasUnpreparedWork whether the client has parts of the branch. Clients before version 16 then report
+     *     XAER_NOTA as a rollback
+     */
+    private XaBranchResult committedBefore(BranchXid xid, boolean hasUnpreparedWork) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return hasUnpreparedWork ? XaBranchResult.HAZARD : XaBranchResult.NO_OUTCOME;
+        } else if (outcome.isHeuristic()) {
+            return heuristic(outcome);
+        }
+        return outcome.outcome() == BranchOutcome.COMMITTED ? XaBranchResult.OK : rolledBack(xid);
+    }
+
+    private XaBranchResult rolledBackBefore(BranchXid xid) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return XaBranchResult.NO_OUTCOME;
+        } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
+            return new XaBranchResult(XAException.XAER_NOTA, "branch is committed: xid=" + xid);
+        }
+        return outcome.isHeuristic() ? heuristic(outcome) : XaBranchResult.OK;
+    }
+
+    /** Answers an operator's repeated or late request, which succeeds if the branch ended as requested. */
+    private XaBranchResult decidedBefore(BranchXid xid, boolean isCommitWanted) {
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
+        if (outcome == null) {
+            return XaBranchResult.UNKNOWN;
+        } else if (outcome.isCommitted() == isCommitWanted) {
+            return XaBranchResult.OK;
+        }
+        return XaBranchResult.protocol(
+                "branch completed with a different outcome: xid=" + xid + " outcome=" + outcome.outcome());
+    }
+
+    private static XaBranchResult heuristic(XaOutcomeTable.XaOutcomeEntry outcome) {
+        return new XaBranchResult(
+                outcome.isCommitted() ? XAException.XA_HEURCOM : XAException.XA_HEURRB,
+                "decided by an operator: completedMs=" + outcome.completedMs());
+    }
+
+    private static XaBranchResult rolledBack(BranchXid xid) {
+        return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: xid=" + xid);
+    }
+
+    private XaBranchResult prepare(XaBranch branch, long parts) {
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.OK;
+        }
+        XaBranchResult obstacle = checkPreconditions(branch, parts);
+        if (obstacle != null) {
+            return obstacle;
+        } else if (branch.work().isEmpty()) {
+            end(branch, BranchOutcome.COMMITTED, true);
+            return XaBranchResult.READ_ONLY;
+        } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
+            return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
+        }
+        branch.prepare(router.takeNumber(), store.nowMs());
+        branches.windows().spend(branch);
+        store.recordPrepared(branch, effects);
+        store.notifyPrepared(branch);
+        return XaBranchResult.OK;
+    }
+
+    /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
+    private boolean hasRoom(XaBranch branch) {
+        return throttle.hasRoomFor(branch.work().memoryLength());
+    }
+
+    /** The response if the branch cannot be prepared or committed now, otherwise null. */
+    private XaBranchResult checkPreconditions(XaBranch branch, long parts) {
+        if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            return endRolledBack(branch);
+        } else if (branch.hasAssociatedSession()) {
+            return XaBranchResult.protocol("a session is still associated with the branch: xid=" + branch.xid());
+        } else if (branch.partCount() < parts) {
+            String counts = "expected=" + parts + " received=" + branch.partCount();
+            return new XaBranchResult(XAException.XA_RETRY, "parts of the branch are missing: " + counts);
+        } else if (branch.work().deletedTarget() != null) {
+            String gone = branch.work().deletedTarget().describe();
+            return reject(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
+        }
+        DestinationSendGate closed = branch.work().closedGate();
+        if (closed != null) {
+            return reject(branch, XAException.XA_RBOTHER, closed.describe());
+        }
+        return null;
+    }
+
+    /** Rolls back and completes a branch that cannot be prepared or committed. */
+    private XaBranchResult reject(XaBranch branch, int code, String reason) {
+        branches.rollBack(branch, code, reason);
+        return endRolledBack(branch);
+    }
+
+    private XaBranchResult endRolledBack(XaBranch branch) {
+        end(branch, BranchOutcome.ROLLED_BACK, false);
+        return XaBranchResult.rolledBack(branch);
+    }
+
+    /** Completes a branch without a journal record. The outcome is kept in memory in case the response is lost. */
+    private void end(XaBranch branch, BranchOutcome outcome, boolean isReadOnly) {
+        store.remove(branch);
+        store.outcomes().putVolatile(branch.xid(), outcome, isReadOnly, store.nowMs());
+    }
+
+    private XaBranchResult commitOnePhase(XaBranch branch, long parts) {
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is prepared: xid=" + branch.xid());
+        }
+        XaBranchResult obstacle = checkPreconditions(branch, parts);
+        if (obstacle != null) {
+            return obstacle;
+        } else if (branch.work().isEmpty()) {
+            end(branch, BranchOutcome.COMMITTED, true);
+            return XaBranchResult.OK;
+        } else if (!hasRoom(branch)) {
+            return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
+        }
+        apply(branch, BranchOutcome.COMMITTED);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult commit(XaBranch branch) {
+        if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+            return endRolledBack(branch);
+        } else if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
+        } else if (!hasRoom(branch)) {
+            // The branch stays prepared, and the transaction manager retries.
+            return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+        }
+        apply(branch, BranchOutcome.COMMITTED);
+        return XaBranchResult.OK;
+    }
+
+    /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
+    private void apply(XaBranch branch, BranchOutcome outcome) {
+        // Route first: recreating a force-deleted destination writes a record group of its own.
+        List<SendDestination> targets = new ArrayList<>();
+        branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
+        List<Runnable> larges = branch.work().spilledSends().stream()
+                .map(large -> largeCommitter.prepare(large.transaction(), large.sender()))
+                .toList();
+        long firstNumber = router.lastNumber() + 1;
+        Iterator<SendDestination> each = targets.iterator();
+        branch.work().forEachSent((message, send) -> router.publish(each.next(), message, send.sender(), null, false));
+        larges.forEach(Runnable::run);
+        branch.work().spilledSends().clear();
+        branch.work().consumed().forEach(this::remove);
+        branch.work().clear();
+        complete(branch, outcome);
+        router.withholdUnjournaled(firstNumber, targets);
+    }
+
+    private void remove(MessageQueue queue, XaLockedMessages messages) {
+        LongArrayList removed = new LongArrayList();
+        messages.forEach((chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
+        effects.messagesRemoved(queue.number(), removed, false);
+    }
+
+    /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
+    private SendDestination route(StoredMessage message, XaBranchWork.XaBranchSend send) {
+        SendDestination target = send.target();
+        try {
+            return target == null || target.isDeleted()
+                    ? router.route(message, null, DestinationAuthorizer.BROKER)
+                    : target;
+        } catch (RequestRejectedException e) {
+            router.logRejection("prepared transaction", e);
+            return SendDestination.NOWHERE;
+        }
+    }
+
+    private void complete(XaBranch branch, BranchOutcome outcome) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            branches.windows().spend(branch);
+        }
+        store.recordOutcome(branch.xid(), outcome, effects);
+        store.remove(branch);
+    }
+
+    private XaBranchResult rollBack(XaBranch branch) {
+        if (branch.hasAssociatedSession()) {
+            return XaBranchResult.protocol("a session is still associated with the branch: xid=" + branch.xid());
+        }
+        undo(branch, BranchOutcome.ROLLED_BACK);
+        return XaBranchResult.OK;
+    }
+
+    /**
+     * Rolls a branch back. The messages that a prepared branch consumed are redelivered only once the rollback is
+     * durable.
+     *
+     * <p>Otherwise: 1. A client receives one of them. 2. The broker crashes, and recovers the branch as prepared, with
+     * the message. 3. The client resumes and claims the message, which one of its own branches seems to confirm. 4. The
+     * branch is rolled back again, and the message also goes to another client.
+     */
+    private void undo(XaBranch branch, BranchOutcome outcome) {
+        List<MessageQueue> queues = List.copyOf(branch.work().consumed().keySet());
+        branch.work().undo(returns);
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            complete(branch, outcome);
+            long position = effects.lastPosition();
+            queues.forEach(queue -> queue.withhold(0, position));
+        } else {
+            end(branch, outcome, false);
+        }
+    }
+
+    /** Dead-letters the sends of a branch whose outcome nobody knows. */
+    private XaBranchResult deadLetter(XaBranch branch) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED)
+                || !branch.work().consumed().isEmpty()) {
+            return XaBranchResult.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
+        } else if (!hasRoom(branch)) {
+            return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+        } else if (!deadLetters.deadLetter(branch)) {
+            return XaBranchResult.protocol("a destination of the branch has no dead-letter queue: xid=" + branch.xid());
+        }
+        LOGGER.warn("messages of an undecided transaction are dead-lettered: xid={}", branch.xid());
+        complete(branch, BranchOutcome.ROLLED_BACK);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult forget(BranchXid xid) {
+        if (store.find(xid) != null) {
+            return XaBranchResult.protocol("branch is not completed: xid=" + xid);
+        } else if (store.outcomes().find(xid) == null) {
+            return XaBranchResult.UNKNOWN;
+        }
+        store.forgetOutcome(xid, effects);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult operatorCommit(XaBranch branch) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
+        } else if (!hasRoom(branch)) {
+            return XaBranchResult.protocol(throttle.describeFullDisk());
+        }
+        LOGGER.warn(
+                "heuristic commit by operator: xid={} clientId={}",
+                branch.xid(),
+                branch.origin().clientId());
+        apply(branch, BranchOutcome.HEURISTICALLY_COMMITTED);
+        return XaBranchResult.OK;
+    }
+
+    private XaBranchResult operatorRollBack(XaBranch branch) {
+        LOGGER.warn(
+                "rollback by operator: xid={} state={} clientId={}",
+                branch.xid(),
+                branch.state(),
+                branch.origin().clientId());
+        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            undo(branch, BranchOutcome.HEURISTICALLY_ROLLED_BACK);
+        } else if (branch.is(XaBranch.XaBranchState.ACTIVE)) {
+            branches.rollBack(branch, XAException.XA_RBROLLBACK, "rolled back by an operator");
+        }
+        return XaBranchResult.OK;
+    }
+}

@@ -1,0 +1,104 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.EncodedMessageCopier;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.PendingCorruptionReports;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** Dead-letters the sends of a prepared branch, within a record group that the caller ends. */
+public final class XaBranchDeadLetterSender {
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
+    private final QueuedMessageReader reader;
+    private final PendingCorruptionReports damage;
+
+    public XaBranchDeadLetterSender(
+            DestinationRegistry destinations,
+            SentMessageRouter router,
+            QueuedMessageReader reader,
+            PendingCorruptionReports damage) {
+        this.destinations = destinations;
+        this.router = router;
+        this.reader = reader;
+        this.damage = damage;
+    }
+
+    /** Returns false, and sends nothing, if a message has no dead-letter queue. */
+    boolean deadLetter(XaBranch branch) {
+        // Route first: creating a queue writes a record group of its own.
+        Queue<SendDestination> targets = new ArrayDeque<>();
+        forEach(branch, message -> targets.add(targetOf(message)), false);
+        if (targets.contains(SendDestination.NOWHERE)) {
+            return false;
+        }
+        EncodedMessageCopier copier = new EncodedMessageCopier();
+        forEach(branch, message -> send(message, targets.remove(), copier), true);
+        branch.work().clear();
+        return true;
+    }
+
+    /** @param isLast whether this pass quarantines corrupt messages, which the visitor never sees */
+    private void forEach(XaBranch branch, Consumer<StoredMessage> visitor, boolean isLast) {
+        branch.work().forEachSent((message, send) -> {
+            if (message.isIntact()) {
+                visitor.accept(message);
+            } else if (isLast) {
+                damage.report(new PendingCorruptionReports.Orphan(-1, message.bytes()));
+            }
+        });
+        for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
+            LargeTransactionIterator walk =
+                    new LargeTransactionIterator(large.transaction().parts());
+            while (walk.next()) {
+                StoredMessage message = reader.pending(walk.chunk(), walk.index());
+                if (message != null) {
+                    visitor.accept(message);
+                } else if (isLast) {
+                    reader.quarantinePending(walk.chunk(), walk.index());
+                }
+            }
+        }
+    }
+
+    private SendDestination targetOf(StoredMessage message) {
+        EncodedMessage encoded = new EncodedMessage();
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        String queue =
+                destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+        try {
+            if (!queue.isEmpty()) {
+                destinations.deadLetterQueue(queue);
+                return destinations.target(queue, true, DestinationAuthorizer.BROKER);
+            }
+        } catch (RequestRejectedException e) {
+            router.logRejection("undecided transaction", e);
+        }
+        return SendDestination.NOWHERE;
+    }
+
+    private void send(StoredMessage message, SendDestination target, EncodedMessageCopier copier) {
+        EncodedMessage encoded = new EncodedMessage();
+        encoded.wrap(message.buffer(), message.offset(), message.length());
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put("JMS_Epona_DeadLetterCause", "undecided");
+        properties.put(
+                "JMS_Epona_OriginalDestination",
+                (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
+        StoredMessage copy = copier.toQueue(message, target.nameText(), properties, encoded.dueMs());
+        router.publish(target, copy, null, null, false);
+    }
+}

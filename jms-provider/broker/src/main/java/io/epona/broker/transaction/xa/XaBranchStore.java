@@ -1,0 +1,247 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionStore;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.protocol.BranchXid;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * The open XA branches and the outcomes of completed ones. They are restored from the journal, and rewritten for
+ * compaction and checkpoints.
+ */
+public final class XaBranchStore implements JournaledState {
+    /** The approximate size of a branch's final record. */
+    private static final int LAST_RECORD_LENGTH = 256;
+
+    private static final int LENGTH_AS_ONE = 1024;
+
+    private final Map<BranchXid, XaBranch> byXid = new HashMap<>();
+    /** The journaled branches, in position order. */
+    private final Set<XaBranch> recorded = new LinkedHashSet<>();
+
+    private long recordedLength;
+    private final XaOutcomeTable outcomes;
+    private Consumer<XaBranch> onPrepared = branch -> {};
+    private final InMemoryMessageStore memory;
+    private final LargeTransactionStore transactions;
+    private final EpochClock clock;
+
+    public XaBranchStore(
+            BrokerCoreSettings settings,
+            InMemoryMessageStore memory,
+            LargeTransactionStore transactions,
+            EpochClock clock) {
+        this.transactions = transactions;
+        this.outcomes = new XaOutcomeTable(
+                settings.limits().outcomes(), settings.transactions().outcomeRetentionMs());
+        this.memory = memory;
+        this.clock = clock;
+    }
+
+    /** The branch with this id, or null if it is unknown or completed. */
+    public XaBranch find(BranchXid xid) {
+        return byXid.get(xid);
+    }
+
+    public Collection<XaBranch> all() {
+        return byXid.values();
+    }
+
+    /**
+     * Counts the branches against the heap budget, with the entries that their commits add: a commit cannot be
+     * rejected.
+     */
+    public void count(HeapBudget.Tally tally) {
+        for (XaBranch branch : byXid.values()) {
+            tally.addClient(ObjectSizeEstimates.BRANCH);
+            tally.add(branch.work().fanOutBytes());
+        }
+    }
+
+    public void add(XaBranch branch) {
+        XaBranch former = byXid.put(branch.xid(), branch);
+        if (former != null) {
+            leaveRecorded(former);
+        }
+    }
+
+    public void remove(XaBranch branch) {
+        branch.stopTimer();
+        byXid.remove(branch.xid(), branch);
+        leaveRecorded(branch);
+    }
+
+    private void leaveRecorded(XaBranch branch) {
+        if (recorded.remove(branch)) {
+            recordedLength -= branch.recordedLength();
+        }
+    }
+
+    /** Records the positions of the first and last effect of a branch's prepare. */
+    public void recordedAt(XaBranch branch, long first, long last) {
+        leaveRecorded(branch);
+        // Checkpoint records have no positions from which their size could be derived.
+        branch.recordedAt(first, Math.max(last - first, branch.work().memoryLength()) + LAST_RECORD_LENGTH);
+        recorded.add(branch);
+        recordedLength += branch.recordedLength();
+    }
+
+    @Override
+    public long recordedLength() {
+        return recordedLength + outcomes.recordedLength();
+    }
+
+    public XaOutcomeTable outcomes() {
+        return outcomes;
+    }
+
+    public XaBranchWork newWork() {
+        return new XaBranchWork(memory, transactions);
+    }
+
+    public long nowMs() {
+        return clock.time();
+    }
+
+    /** Whether any branch that involves this session has consumed the message. */
+    boolean holds(long producerId, MessageQueue queue, long messageNumber) {
+        for (XaBranch branch : byXid.values()) {
+            if (branch.involves(producerId) && branch.work().holds(queue, messageNumber)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** How many messages prepared branches will add to a queue when they commit. */
+    public long countPreparedFor(MessageQueue queue, SentMessageRouter publisher) {
+        long[] count = {0};
+        for (XaBranch branch : recorded) {
+            branch.work()
+                    .forEachSent((message, send) ->
+                            count[0] += publisher.queuesOf(message).contains(queue) ? 1 : 0);
+            for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
+                for (LargeTransaction.DestinationSends part :
+                        large.transaction().parts()) {
+                    count[0] += part.destination() == queue.number()
+                            ? part.messages().messageCount()
+                            : 0;
+                }
+            }
+        }
+        return count[0];
+    }
+
+    /** Sets the listener for newly prepared branches. */
+    public void onPrepared(Consumer<XaBranch> newOnPrepared) {
+        onPrepared = newOnPrepared;
+    }
+
+    /** Notifies the listener of a branch whose prepare has been journaled. */
+    void notifyPrepared(XaBranch branch) {
+        onPrepared.accept(branch);
+    }
+
+    /** Journals a branch's outcome, which ends the current record group, and remembers it. */
+    void recordOutcome(BranchXid xid, BranchOutcome outcome, JournalEffectWriter effects) {
+        long nowMs = nowMs();
+        new XaBranchRecordEncoder(effects).completed(xid, outcome, nowMs);
+        outcomes.put(xid, outcome, nowMs, effects.lastPosition());
+    }
+
+    /** Discards a branch's outcome, in the journal too. */
+    void forgetOutcome(BranchXid xid, JournalEffectWriter effects) {
+        outcomes.remove(xid);
+        new XaBranchRecordEncoder(effects).forgotten(xid);
+    }
+
+    /** Journals a branch's sends and acknowledgements, and its prepare. */
+    void recordPrepared(XaBranch branch, JournalEffectWriter effects) {
+        writePrepared(branch, new XaBranchRecordEncoder(effects));
+        recordedAt(branch, effects.groupPosition(), effects.lastPosition());
+    }
+
+    private void writePrepared(XaBranch branch, XaBranchRecordEncoder to) {
+        branch.work().forEachSent((message, send) -> to.sent(branch.number(), message));
+        branch.work()
+                .spilledSends()
+                .forEach(
+                        large -> to.pending(branch.number(), large.transaction().number()));
+        branch.work()
+                .consumed()
+                .forEach((queue, messages) ->
+                        to.acknowledged(branch.number(), queue.number(), messages.durableNumbers()));
+        to.prepared(branch.number(), branch.xid(), branch.origin(), branch.preparedMs(), branch.producers());
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
+        for (XaBranch branch : recorded) {
+            statements.add(to -> {
+                if (find(branch.xid()) == branch) {
+                    writePrepared(branch, new XaBranchRecordEncoder(to));
+                }
+            });
+        }
+        for (XaOutcomeTable.XaOutcomeEntry entry : outcomes.recorded()) {
+            statements.add(to -> write(entry, to));
+        }
+        return statements;
+    }
+
+    /** See {@link JournaledState#rewriteBefore}. A large branch counts several times against the limit. */
+    @Override
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
+        int left = limit;
+        XaBranch branch = firstBefore(position);
+        while (branch != null && left > 0) {
+            recordPrepared(branch, effects);
+            left -= 1 + (int) (branch.recordedLength() / LENGTH_AS_ONE);
+            branch = firstBefore(position);
+        }
+        long nowMs = nowMs();
+        XaOutcomeTable.XaOutcomeEntry entry = outcomes.firstBefore(position, nowMs);
+        while (entry != null && left > 0) {
+            write(entry, effects);
+            outcomes.onRewritten(entry, effects.lastPosition());
+            left--;
+            entry = outcomes.firstBefore(position, nowMs);
+        }
+        return branch == null && entry == null;
+    }
+
+    private XaBranch firstBefore(long position) {
+        XaBranch first = recorded.isEmpty() ? null : recorded.iterator().next();
+        return first == null || first.position() >= position ? null : first;
+    }
+
+    private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter to) {
+        new XaBranchRecordEncoder(to).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
+    }
+
+    /** Adds the branches' sent and consumed messages to the audit. */
+    public void audit(ReferenceCountCheck audit) {
+        byXid.values().forEach(branch -> branch.work().audit(audit));
+    }
+}

@@ -1,0 +1,29 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.destination.SendingConnectionIdentity;
+
+/** A session, as seen by the XA branches that it is associated with. */
+public interface XaParticipantSession {
+    long producerId();
+
+    /** The sender of the session's messages. */
+    SendingConnectionIdentity sender();
+
+    /** The session's sends since it was associated with the branch. */
+    TransactionSendBuffer transaction();
+
+    /** The current association, or null. */
+    XaBranchAssociations.XaAssociation association();
+
+    /** Replaces the association; null for none. */
+    void associate(XaBranchAssociations.XaAssociation association);
+
+    /** Transfers in-flight messages to a branch. */
+    void transferTo(DeliveryIdRange range, XaBranchWork work);
+
+    /** Requeues messages that were delivered to the application. */
+    void requeue(DeliveryIdRange range);
+}

@@ -1,0 +1,84 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.transaction.xa.XaBranch.XaBranchPart;
+
+/**
+ * An anti-replay window for each session: which of its parts are spent, because their branch was prepared, committed,
+ * or rolled back by the broker. Event loop only.
+ *
+ * <p>Without it: 1. A one-phase commit succeeds, and its response is lost. 2. Other branches evict its outcome. 3. The
+ * client resumes and replays the branch, which looks like one that a restart has lost. 4. It commits a second time.
+ *
+ * <p>A window is the highest spent part number, followed by one bit for each of the {@value #SIZE} before it. Older
+ * parts count as spent. That value only grows, so it is stored as the sequence of an internal producer, which is
+ * retained as long as the session's own.
+ */
+public final class XaReplayWindows {
+    static final int SIZE = 31;
+
+    private static final long BITS = (1L << SIZE) - 1;
+    /** Derives the internal producer's id from the session's. */
+    private static final long ID_MASK = 0x5841_5F50_4152_5453L;
+
+    private final DuplicateSendDetector producers;
+    private final JournalEffectWriter effects;
+
+    public XaReplayWindows(DuplicateSendDetector producers, JournalEffectWriter effects) {
+        this.producers = producers;
+        this.effects = effects;
+    }
+
+    boolean isSpent(XaBranchPart part) {
+        return contains(producers.lastSequence(part.producerId() ^ ID_MASK), Integer.toUnsignedLong(part.number()));
+    }
+
+    /** Journals that a branch's parts are spent. The next effect must end the group, and be the reason. */
+    void spend(XaBranch branch) {
+        effects.joinNext(() -> branch.startedParts().forEach(this::spend));
+    }
+
+    private void spend(XaBranchPart part) {
+        long id = part.producerId() ^ ID_MASK;
+        long window = with(producers.lastSequence(id), Integer.toUnsignedLong(part.number()));
+        effects.producerAdvanced(id, window);
+        producers.advance(id, window, effects.lastPosition());
+    }
+
+    static boolean contains(long window, long part) {
+        long behind = (window >>> SIZE) - part;
+        return window != 0 && behind >= 0 && (behind == 0 || behind > SIZE || (window & bit(behind)) != 0);
+    }
+
+    static long with(long window, long part) {
+        long ahead = part - (window >>> SIZE);
+        if (ahead <= 0) {
+            return ahead == 0 ? window : window | bit(-ahead);
+        }
+        long earlier = ahead > SIZE ? 0 : (window << ahead | bit(ahead)) & BITS;
+        return part << SIZE | earlier;
+    }
+
+    /** The bit of the part that is this far behind the highest; none if it is outside the window. */
+    private static long bit(long behind) {
+        return behind > SIZE ? 0 : 1L << (behind - 1);
+    }
+
+    /** Keeps the window while its session is open. */
+    void adopt(long producerId) {
+        producers.adopt(producerId ^ ID_MASK);
+    }
+
+    /** Starts the retention period. */
+    void abandon(long producerId) {
+        producers.abandon(producerId ^ ID_MASK);
+    }
+
+    /** Discards the window of a session that will not resume. */
+    void forget(long producerId) {
+        if (producers.forget(producerId ^ ID_MASK)) {
+            effects.producerForgotten(producerId ^ ID_MASK);
+        }
+    }
+}

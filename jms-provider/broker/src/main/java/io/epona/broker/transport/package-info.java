@@ -1,5 +1,0 @@
-/**
- * Connects the core to the network: the event loop and its sockets. Entry type: {@link
- * io.epona.broker.transport.BrokerTransport}. This is the only broker package that depends on Netty.
- */
-package io.epona.broker.transport;

@@ -1,0 +1,193 @@
+package io.epona.broker.history.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
+import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder.MessageContent;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.SegmentJournal;
+import io.epona.protocol.Durability;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RetainedSizeCounterTest {
+    private static final long NOW_MS = 1_800_000_000_000L;
+
+    /** A step with this budget cannot read the log. */
+    private static final int NO_SCAN = 0;
+
+    private static final int SCAN_LENGTH = 1024 * 1024;
+
+    @TempDir
+    Path directory;
+
+    private final BrokerGeneratedMessageEncoder encoder = new BrokerGeneratedMessageEncoder();
+    private Journal journal;
+    private IndexedJournal log;
+    private BrokerState state;
+    private RetentionPolicyTracker policies;
+    private RetainedSizeCounter counter;
+
+    @BeforeEach
+    void start() throws Exception {
+        BrokerCoreSettings settings = new BrokerCoreSettings(
+                Limits.defaults(),
+                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                true,
+                Durability.FSYNC,
+                DestinationSettings.DEFAULT,
+                Users.none(),
+                BrokerCoreSettings.XaSettings.DEFAULT);
+        state = BrokerState.empty(
+                settings,
+                new DestinationPolicyResolver(DestinationSettings.DEFAULT),
+                new DeadlineHeap<>(),
+                queue -> {},
+                () -> NOW_MS);
+        BrokerRecovery recovery = new BrokerRecovery(state);
+        journal = SegmentJournal.open(JournalConfig.builder(directory).build(), recovery, new DurabilityListener() {
+            @Override
+            public void onDurable(long position) {
+                // Nobody waits.
+            }
+
+            @Override
+            public void onFailed(Throwable cause) {
+                throw new AssertionError(cause);
+            }
+        });
+        recovery.finish(NOW_MS);
+        state.open(journal);
+        state.effects().format().activate(EffectsSchemaVersions.SUPPORTED, state.effects());
+        BrokerEventLoop loop = new BrokerEventLoop() {
+            @Override
+            public Timer schedule(long delayMs, Runnable task) {
+                return () -> {};
+            }
+
+            @Override
+            public void requestCycle() {
+                // The test runs the steps.
+            }
+        };
+        log = new IndexedJournal(journal, List::of, loop);
+        policies = new RetentionPolicyTracker(state.destinations(), state.numbers(), state.history());
+        counter = new RetainedSizeCounter(state.history(), state.numbers(), log, policies, loop);
+        state.publisher().setAppendListener(counter::onAppended);
+        retain("orders");
+        settle();
+    }
+
+    @AfterEach
+    void stop() {
+        log.close();
+        journal.flush(DurabilityLevel.FSYNC);
+        journal.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, RetainedSizeCounter.NOTED_LIMIT})
+    void shouldCountAppendedMessagesWithoutReadingTheLog(int count) throws Exception {
+        long length = send("orders", count);
+
+        assertFalse(step(NO_SCAN));
+
+        assertEquals(length, countedLength("orders"));
+    }
+
+    @Test
+    void shouldCountTheFirstMessagesOfANewDestinationWithoutReadingTheLog() throws Exception {
+        retain("invoices");
+        long length = send("invoices", 2);
+
+        assertFalse(step(NO_SCAN));
+
+        assertEquals(length, countedLength("invoices"));
+        assertEquals(0, countedLength("orders"));
+    }
+
+    @Test
+    void shouldScanForMessagesBeyondTheLimitOfOneStep() throws Exception {
+        long length = send("orders", RetainedSizeCounter.NOTED_LIMIT + 1);
+
+        assertTrue(step(NO_SCAN));
+        settle();
+
+        assertEquals(length, countedLength("orders"));
+    }
+
+    @Test
+    void shouldCountEachMessageOnceWhenADestinationWithMessagesIsGivenRetention() throws Exception {
+        long invoices = send("invoices", 2);
+        long orders = send("orders", 2);
+        settle();
+
+        retain("invoices");
+        assertTrue(step(NO_SCAN));
+        invoices += send("invoices", 1);
+        orders += send("orders", 1);
+        settle();
+        invoices += send("invoices", 1);
+        assertFalse(step(NO_SCAN));
+
+        assertEquals(invoices, countedLength("invoices"));
+        assertEquals(orders, countedLength("orders"));
+    }
+
+    private void retain(String name) throws Exception {
+        DestinationProperties properties = DestinationProperties.NONE.with(Map.of("retentionMs", "3600000"));
+        state.destinations().setProperties(state.destinations().createQueue(name), properties);
+    }
+
+    /** Returns the total size of the messages. */
+    private long send(String queue, int count) throws Exception {
+        SendDestination target = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
+        StoredMessage message = encoder.encode(new MessageContent(true, queue, "ID:1", Map.of(), ""), NOW_MS);
+        state.publisher().publishAll(target, Collections.nCopies(count, message), 0, count, null, null, true);
+        return (long) count * message.length();
+    }
+
+    private boolean step(int scanLength) {
+        policies.update(0);
+        return counter.step(scanLength);
+    }
+
+    private void settle() {
+        for (int steps = 0; step(SCAN_LENGTH); steps++) {
+            assertTrue(steps < 1_000, "the scan does not end");
+        }
+    }
+
+    private long countedLength(String queue) {
+        int number = state.destinations().findQueue(queue).number();
+        return state.history().archive().find(number).sizes().bytesAfter(0);
+    }
+}

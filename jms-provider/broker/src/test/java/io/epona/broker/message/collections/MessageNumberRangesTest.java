@@ -1,0 +1,63 @@
+package io.epona.broker.message.collections;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class MessageNumberRangesTest {
+    private final MessageNumberRanges ranges = new MessageNumberRanges();
+
+    @Test
+    void shouldBeExactUpToTheLimit() {
+        assertEquals(addTens(MessageNumberRanges.MAX_RANGES), drain());
+    }
+
+    @Test
+    void shouldWidenTheNearestRangeBeyondTheLimit() {
+        TreeSet<Long> expected = new TreeSet<>(addTens(MessageNumberRanges.MAX_RANGES));
+
+        ranges.add(12);
+        ranges.add(28);
+
+        expected.addAll(List.of(11L, 12L, 28L, 29L));
+        assertEquals(List.copyOf(expected), drain());
+    }
+
+    @Test
+    void shouldReturnEveryAddedNumberOnceAndInOrder() {
+        long seed = System.nanoTime();
+        TreeSet<Long> added = new TreeSet<>();
+        new Random(seed).longs(5_000, 1, 50_000).forEach(number -> {
+            added.add(number);
+            ranges.add(number);
+        });
+
+        List<Long> drained = drain();
+
+        TreeSet<Long> distinct = new TreeSet<>(drained);
+        assertEquals(List.copyOf(distinct), drained, "seed=" + seed);
+        assertTrue(distinct.containsAll(added), "seed=" + seed);
+    }
+
+    private List<Long> addTens(int count) {
+        List<Long> numbers =
+                LongStream.rangeClosed(1, count).map(i -> 10 * i).boxed().toList();
+        numbers.forEach(ranges::add);
+        return numbers;
+    }
+
+    private List<Long> drain() {
+        List<Long> numbers = new ArrayList<>();
+        while (!ranges.isEmpty()) {
+            numbers.add(ranges.first());
+            ranges.removeThrough(ranges.first());
+        }
+        return numbers;
+    }
+}
