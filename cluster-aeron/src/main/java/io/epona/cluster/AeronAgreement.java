@@ -56,7 +56,7 @@ public final class AeronAgreement implements Agreement {
 
     private final NodeSettings settings;
     private final Supplier<Map<String, Integer>> commonSettings;
-    private final ClusterSocketFactory network;
+    private final ClusterSocketFactory sockets;
     private final PeerStatusPoller peers;
     private final EpochClock clock;
     private final PeerClockPoller clocks;
@@ -69,10 +69,10 @@ public final class AeronAgreement implements Agreement {
 
     // Null before the first admission
     private Closeable lock;
-    private PeerRequestServer port;
+    private PeerRequestServer server;
     private volatile NodeDataDirectories directory;
-    private volatile PeerHealthMonitor watch;
-    private volatile ClusterJoinCoordinator admission;
+    private volatile PeerHealthMonitor healthMonitor;
+    private volatile ClusterJoinCoordinator coordinator;
 
     /** Null until the node joins, and during a resync. */
     private volatile ClusterMembershipRunner membership;
@@ -101,8 +101,8 @@ public final class AeronAgreement implements Agreement {
         clocks = new PeerClockPoller(clock);
         this.settings = settings.forNode();
         this.commonSettings = commonSettings;
-        network = new ClusterSocketFactory(this.settings);
-        peers = new PeerStatusPoller(this.settings, network);
+        sockets = new ClusterSocketFactory(this.settings);
+        peers = new PeerStatusPoller(this.settings, sockets);
     }
 
     static void requireJvmFlags() {
@@ -124,9 +124,9 @@ public final class AeronAgreement implements Agreement {
             } else {
                 closeMembership();
                 directory.open();
-                admission = new ClusterJoinCoordinator(settings, directory, peers, counters, () -> isClosed);
+                coordinator = new ClusterJoinCoordinator(settings, directory, peers, counters, () -> isClosed);
             }
-            admission.run();
+            coordinator.run();
         }
     }
 
@@ -134,18 +134,18 @@ public final class AeronAgreement implements Agreement {
         lock = NodeDataDirectories.lock(settings.directory());
         NodeDataDirectories opened = new NodeDataDirectories(settings.node(), settings.directory(), journal);
         opened.open();
-        admission = new ClusterJoinCoordinator(settings, opened, peers, counters, () -> isClosed);
-        watch = new PeerHealthMonitor(settings, opened, peers, self, commonSettings);
+        coordinator = new ClusterJoinCoordinator(settings, opened, peers, counters, () -> isClosed);
+        healthMonitor = new PeerHealthMonitor(settings, opened, peers, self, commonSettings);
         directory = opened;
-        port = PeerRequestServer.open(settings.own(), network, self);
-        watch.start();
+        server = PeerRequestServer.open(settings.own(), sockets, self);
+        healthMonitor.start();
         for (int node = 0; node < settings.members().size(); node++) {
             MemberEndpoints member = settings.members().get(node);
             if (node != settings.node()) {
                 clocks.start(node, () -> peers.connect(member));
             }
         }
-        if (!network.isTlsRequired() && !settings.isOnOneMachine()) {
+        if (!sockets.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(
                     "whoever reaches this node's cluster ports can read and change all messages; {}: member={}",
                     settings.tls() == null ? "set cluster.tls.certificate" : "remove cluster.tls.required=false",
@@ -158,7 +158,7 @@ public final class AeronAgreement implements Agreement {
         if (!isClosed) {
             // A new cluster should activate its effects version before clients arrive.
             membership = new ClusterMembershipRunner(
-                    settings, directory, network, peers, errors, counters, member, logPosition, watch::wake);
+                    settings, directory, sockets, peers, errors, counters, member, logPosition, healthMonitor::wake);
             membership.start();
         }
     }
@@ -195,7 +195,7 @@ public final class AeronAgreement implements Agreement {
 
     /** Reloads changed certificate files, and so may block. Returns why they are not in force, or an empty string. */
     public String reloadError() {
-        return network.reloadError();
+        return sockets.reloadError();
     }
 
     @Override
@@ -215,7 +215,7 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public String shortage() {
-        return watch.shortage();
+        return healthMonitor.shortage();
     }
 
     @Override
@@ -223,7 +223,7 @@ public final class AeronAgreement implements Agreement {
         NodeStatusReport own = directory == null ? null : self.report(NodeStatusReport.Query.NONE);
         List<ClusterView.Member> members = peers.members(own);
         long dropped =
-                network.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
+                sockets.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
         return Optional.of(new ClusterView(
                 settings.node(),
                 own == null ? 0 : own.clusterId(),
@@ -247,12 +247,12 @@ public final class AeronAgreement implements Agreement {
                     .orElse(NodeFormatVersions.NOT_OPEN);
             return new NodeStatusReport(
                     raft.map(this::state).orElseGet(() -> stateWithoutAeron(joined)),
-                    watch.health(),
+                    healthMonitor.health(),
                     new NodeFormatVersions(EffectsSchemaVersions.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
                     directory.clusterId(),
-                    raft.map(RaftStatus::log).orElseGet(() -> admission.isResyncing() ? admission.log() : null),
-                    watch.alarm(),
+                    raft.map(RaftStatus::log).orElseGet(() -> coordinator.isResyncing() ? coordinator.log() : null),
+                    healthMonitor.alarm(),
                     new NodeStatusReport.Details(
                             raft.map(status -> status.endOf(query.term())).orElse(Long.MAX_VALUE),
                             query.wantsDiskUsage() ? directory.diskUsage() : 0),
@@ -261,14 +261,14 @@ public final class AeronAgreement implements Agreement {
         }
 
         private NodeStateForJoin stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {
-            RaftLogExtent log = joined.map(ClusterMembershipRunner::lastLog).orElseGet(admission::log);
-            return admission
+            RaftLogExtent log = joined.map(ClusterMembershipRunner::lastLog).orElseGet(coordinator::log);
+            return coordinator
                     .state(joined.filter(ClusterMembershipRunner::hasHistory).isPresent())
                     .at(log == null ? RaftLogExtent.EMPTY : log);
         }
 
         private Role roleWithoutAeron(Optional<ClusterMembershipRunner> joined) {
-            if (admission.isResyncing() || directory.resyncReason().isPresent()) {
+            if (coordinator.isResyncing() || directory.resyncReason().isPresent()) {
                 return Role.RESYNCING;
             }
             return joined.filter(ClusterMembershipRunner::isSuspended).isPresent() ? Role.DISK_FULL : Role.STARTING;
@@ -282,7 +282,7 @@ public final class AeronAgreement implements Agreement {
                     settings.node(),
                     settings.describe(),
                     phase,
-                    phase == Phase.READY ? admission.state(false).journalId() : ResyncJournalFile.NO_JOURNAL,
+                    phase == Phase.READY ? coordinator.state(false).journalId() : ResyncJournalFile.NO_JOURNAL,
                     raft.term(),
                     raft.commitPosition(),
                     raft.log().start());
@@ -292,7 +292,7 @@ public final class AeronAgreement implements Agreement {
         @Override
         public ResyncPinnedFiles pin() throws IOException {
             ClusterMembershipRunner current = membership;
-            return current == null ? admission.pinOrigin() : current.pin();
+            return current == null ? coordinator.pinOrigin() : current.pin();
         }
 
         @Override
@@ -307,7 +307,7 @@ public final class AeronAgreement implements Agreement {
 
         @Override
         public void scrub() {
-            membership().ifPresent(current -> current.scrub().request());
+            membership().ifPresent(current -> current.scanner().request());
         }
 
         @Override
@@ -335,10 +335,10 @@ public final class AeronAgreement implements Agreement {
         synchronized (admitting) {
             CloseHelper.closeAll(
                     cause -> LOGGER.warn("node cannot be closed: cause={}", cause.toString()),
-                    port,
+                    server,
                     peers,
                     clocks,
-                    watch,
+                    healthMonitor,
                     lock);
         }
     }

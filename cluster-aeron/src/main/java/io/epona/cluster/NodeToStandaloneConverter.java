@@ -63,13 +63,13 @@ public final class NodeToStandaloneConverter {
 
     private static final class RaftTailReplay implements RaftEntryDecoder.Handler {
         private final OfflineReplicationApplier replica;
-        private final ReplicationBatchAssembler order;
-        private final RaftProposalFragment frame = new RaftProposalFragment();
+        private final ReplicationBatchAssembler assembler;
+        private final RaftProposalFragment fragment = new RaftProposalFragment();
         private int count;
 
         RaftTailReplay(OfflineReplicationApplier replica) {
             this.replica = replica;
-            order = ReplicationBatchAssembler.after(replica.head().batchId());
+            assembler = ReplicationBatchAssembler.after(replica.head().batchId());
         }
 
         String apply(Path cluster) throws IOException {
@@ -85,21 +85,21 @@ public final class NodeToStandaloneConverter {
 
         @Override
         public void onTerm(long term) {
-            order.onTerm(term);
+            assembler.onTerm(term);
         }
 
         @Override
         public void onProposal(DirectBuffer buffer, int offset, int length, long position) {
-            frame.wrap(buffer, offset, length);
-            if (order.accept(
-                            frame.place(),
-                            frame.part(),
-                            frame.isLast(),
+            fragment.wrap(buffer, offset, length);
+            if (assembler.accept(
+                            fragment.place(),
+                            fragment.part(),
+                            fragment.isLast(),
                             buffer,
-                            frame.contentOffset(),
-                            frame.contentLength())
-                    && frame.place().compareTo(replica.head().batchId()) > 0) {
-                replica.apply(frame.place(), order.batch(), order.batchLength(), position);
+                            fragment.contentOffset(),
+                            fragment.contentLength())
+                    && fragment.place().compareTo(replica.head().batchId()) > 0) {
+                replica.apply(fragment.place(), assembler.batch(), assembler.batchLength(), position);
                 count++;
             }
         }

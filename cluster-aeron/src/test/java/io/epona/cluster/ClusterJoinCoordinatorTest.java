@@ -67,8 +67,8 @@ class ClusterJoinCoordinatorTest {
         NodeDataDirectories files =
                 new NodeDataDirectories(node, settings.directory(), directory.resolve("node" + node + "/journal"));
         files.open();
-        ClusterSocketFactory network = new ClusterSocketFactory(settings);
-        PeerStatusPoller peers = new PeerStatusPoller(settings, network);
+        ClusterSocketFactory sockets = new ClusterSocketFactory(settings);
+        PeerStatusPoller peers = new PeerStatusPoller(settings, sockets);
         opened.add(peers);
         return new ClusterJoinCoordinator(settings, files, peers, new ClusterNodeCounters(), () -> false);
     }

@@ -89,12 +89,12 @@ class EncryptedClusterTest {
 
     private static void assertNoFilesFor(LocalCluster cluster, NetworkSettings caller) {
         cluster.setNetwork(caller);
-        ClusterSocketFactory network =
+        ClusterSocketFactory sockets =
                 new ClusterSocketFactory(cluster.settings(1).forNode());
         assertThrows(IOException.class, () -> {
-            try (PeerConnection call = new PeerConnection(
-                    network.connect(cluster.settings(0).forNode().own()))) {
-                call.request(PeerRequestServer.ASK_FILES).readInt();
+            try (PeerConnection connection = new PeerConnection(
+                    sockets.connect(cluster.settings(0).forNode().own()))) {
+                connection.request(PeerRequestServer.ASK_FILES).readInt();
             }
         });
     }

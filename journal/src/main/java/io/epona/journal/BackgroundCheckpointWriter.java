@@ -25,8 +25,8 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
 
     private static final int PENDING_LIMIT = 4;
 
-    private final StorageDirectory disk;
-    private final SegmentFileMaintenanceThread pipeline;
+    private final StorageDirectory directory;
+    private final SegmentFileMaintenanceThread maintenance;
     private final LongSupplier appendPosition;
     private final Queue<Chunk> freeChunks;
     private final long journalId;
@@ -52,15 +52,15 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
 
     /** @param freeChunks a thread-safe pool that successive checkpoints share */
     BackgroundCheckpointWriter(
-            StorageDirectory disk,
-            SegmentFileMaintenanceThread pipeline,
+            StorageDirectory directory,
+            SegmentFileMaintenanceThread maintenance,
             LongSupplier appendPosition,
             Queue<Chunk> freeChunks,
             long journalId,
             long createdMs) {
         this.freeChunks = freeChunks;
-        this.disk = disk;
-        this.pipeline = pipeline;
+        this.directory = directory;
+        this.maintenance = maintenance;
         this.appendPosition = appendPosition;
         this.journalId = journalId;
         this.createdMs = createdMs;
@@ -117,7 +117,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         Chunk full = chunk;
         chunk = null;
         pendingCount.incrementAndGet();
-        pipeline.execute(() -> writeChunk(full));
+        maintenance.execute(() -> writeChunk(full));
     }
 
     @Override
@@ -134,7 +134,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         chunk.view.putLong(start + CheckpointFormat.CONTENT_LENGTH_OFFSET, contentLength);
         submit();
         long endPosition = appendPosition.getAsLong();
-        pipeline.execute(() -> finish(endPosition));
+        maintenance.execute(() -> finish(endPosition));
     }
 
     @Override
@@ -142,7 +142,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         if (!hasEnded) {
             hasEnded = true;
             chunk = null;
-            pipeline.execute(() -> stop(null));
+            maintenance.execute(() -> stop(null));
         }
     }
 
@@ -188,10 +188,10 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
     }
 
     private void create() throws IOException {
-        if (disk.list().contains(CheckpointFormat.TEMPORARY_FILE)) {
-            disk.delete(CheckpointFormat.TEMPORARY_FILE);
+        if (directory.list().contains(CheckpointFormat.TEMPORARY_FILE)) {
+            directory.delete(CheckpointFormat.TEMPORARY_FILE);
         }
-        file = disk.open(CheckpointFormat.TEMPORARY_FILE);
+        file = directory.open(CheckpointFormat.TEMPORARY_FILE);
     }
 
     private void seal(Chunk full) {
@@ -211,7 +211,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
             var header = new CheckpointFormat.Header(journalId, startPosition, endPosition, createdMs);
             file.write(0, header.encode());
             file.force();
-            pipeline.whenSynced(endPosition, () -> replace(endPosition));
+            maintenance.whenSynced(endPosition, () -> replace(endPosition));
         } catch (IOException e) {
             stop(e);
         }
@@ -223,11 +223,11 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         }
         try {
             file.close();
-            disk.rename(CheckpointFormat.TEMPORARY_FILE, CheckpointFormat.FILE);
-            disk.sync();
+            directory.rename(CheckpointFormat.TEMPORARY_FILE, CheckpointFormat.FILE);
+            directory.sync();
             LOGGER.debug(
                     "checkpoint written: directory={} startPosition={} endPosition={} length={}",
-                    disk,
+                    directory,
                     startPosition,
                     endPosition,
                     offset);
@@ -246,7 +246,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         if (reason != null) {
             LOGGER.warn(
                     "checkpoint cannot be written: directory={} startPosition={} length={}",
-                    disk,
+                    directory,
                     startPosition,
                     offset,
                     reason);
@@ -255,11 +255,11 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
             if (file != null) {
                 file.close();
             }
-            if (disk.list().contains(CheckpointFormat.TEMPORARY_FILE)) {
-                disk.delete(CheckpointFormat.TEMPORARY_FILE);
+            if (directory.list().contains(CheckpointFormat.TEMPORARY_FILE)) {
+                directory.delete(CheckpointFormat.TEMPORARY_FILE);
             }
         } catch (IOException e) {
-            LOGGER.warn("checkpoint cannot be deleted: directory={} file={}", disk, CheckpointFormat.TEMPORARY_FILE, e);
+            LOGGER.warn("checkpoint cannot be deleted: directory={} file={}", directory, CheckpointFormat.TEMPORARY_FILE, e);
         }
         isDone = true;
     }

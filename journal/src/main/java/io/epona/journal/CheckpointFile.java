@@ -36,11 +36,11 @@ final class CheckpointFile implements CheckpointReader, Closeable {
      *
      * @return null if there is none
      */
-    static CheckpointFile open(StorageDirectory disk) throws IOException {
-        if (!disk.list().contains(CheckpointFormat.FILE)) {
+    static CheckpointFile open(StorageDirectory directory) throws IOException {
+        if (!directory.list().contains(CheckpointFormat.FILE)) {
             return null;
         }
-        DiskFile file = disk.openToRead(CheckpointFormat.FILE);
+        DiskFile file = directory.openToRead(CheckpointFormat.FILE);
         try {
             return new CheckpointFile(file);
         } catch (IOException e) {

@@ -16,7 +16,7 @@ import java.util.List;
 final class CheckpointRecovery {
     private static final AsyncLogger LOGGER = AsyncLogger.of(CheckpointRecovery.class);
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final List<SegmentHeader> segments;
     private final JournalRecoveryHandler handler;
     private boolean isUnusable;
@@ -24,8 +24,8 @@ final class CheckpointRecovery {
     /** A checkpoint is renamed into place only once the log is synced this far. */
     private long syncedPosition;
 
-    CheckpointRecovery(StorageDirectory disk, List<SegmentHeader> segments, JournalRecoveryHandler handler) {
-        this.disk = disk;
+    CheckpointRecovery(StorageDirectory directory, List<SegmentHeader> segments, JournalRecoveryHandler handler) {
+        this.directory = directory;
         this.segments = segments;
         this.handler = handler;
         startPosition = oldest().basePosition();
@@ -75,8 +75,8 @@ final class CheckpointRecovery {
 
     private JournalRecoveryScan readAll() throws IOException, JournalCorruptException {
         long end = segments.get(segments.size() - 1).nextBasePosition();
-        RecoveryProgressLogger progress = new RecoveryProgressLogger(disk, oldest().basePosition(), end);
-        JournalRecoveryScan scan = new JournalRecoveryScan(disk, segments, view -> {
+        RecoveryProgressLogger progress = new RecoveryProgressLogger(directory, oldest().basePosition(), end);
+        JournalRecoveryScan scan = new JournalRecoveryScan(directory, segments, view -> {
             handler.onRecord(view);
             progress.reach(view.position());
         });
@@ -93,10 +93,10 @@ final class CheckpointRecovery {
 
     private CheckpointFile open() {
         try {
-            return CheckpointFile.open(disk);
+            return CheckpointFile.open(directory);
         } catch (IOException e) {
             // Recovery without the checkpoint only takes longer.
-            LOGGER.warn("checkpoint cannot be read: directory={}", disk, e);
+            LOGGER.warn("checkpoint cannot be read: directory={}", directory, e);
             isUnusable = true;
             return null;
         }
@@ -116,7 +116,7 @@ final class CheckpointRecovery {
         if (isOutdated) {
             LOGGER.info(
                     "checkpoint is outdated: directory={} startPosition={} oldestPosition={}",
-                    disk,
+                    directory,
                     header.startPosition(),
                     oldest().basePosition());
             return false;
@@ -130,23 +130,23 @@ final class CheckpointRecovery {
     }
 
     private void reject(String reason) {
-        LOGGER.warn("checkpoint is not used: directory={} reason={}", disk, reason);
+        LOGGER.warn("checkpoint is not used: directory={} reason={}", directory, reason);
         isUnusable = true;
     }
 
     private JournalRecoveryScan runFrom(CheckpointFile file) throws IOException, JournalCorruptException {
         long start = file.header().startPosition();
         long end = file.header().endPosition();
-        if (!new JournalRecoveryScan(disk, segments, view -> {}).reaches(indexOf(start), start, end)) {
+        if (!new JournalRecoveryScan(directory, segments, view -> {}).reaches(indexOf(start), start, end)) {
             reject("log ends before the checkpoint: endPosition=" + end);
             return null;
         }
         if (!handler.onCheckpoint(file)) {
-            LOGGER.info("checkpoint was not accepted: directory={} startPosition={}", disk, start);
+            LOGGER.info("checkpoint was not accepted: directory={} startPosition={}", directory, start);
             return null;
         }
         startPosition = start;
-        JournalRecoveryScan scan = new JournalRecoveryScan(disk, segments, handler);
+        JournalRecoveryScan scan = new JournalRecoveryScan(directory, segments, handler);
         scan.run(indexOf(start), start);
         return scan;
     }

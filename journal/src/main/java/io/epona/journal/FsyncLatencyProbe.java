@@ -25,10 +25,10 @@ public final class FsyncLatencyProbe {
 
     private static final Set<String> MEMORY_TYPES = Set.of("tmpfs", "ramfs");
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
 
-    FsyncLatencyProbe(StorageDirectory disk) {
-        this.disk = disk;
+    FsyncLatencyProbe(StorageDirectory directory) {
+        this.directory = directory;
     }
 
     /**
@@ -38,16 +38,16 @@ public final class FsyncLatencyProbe {
      */
     long run(DurabilityLevel level) {
         try {
-            long latencyNs = measure(disk, FILE);
-            String type = disk.type();
-            LOGGER.info("sync latency measured: directory={} type={} latencyUs={}", disk, type, latencyNs / 1_000);
+            long latencyNs = measure(directory, FILE);
+            String type = directory.type();
+            LOGGER.info("sync latency measured: directory={} type={} latencyUs={}", directory, type, latencyNs / 1_000);
             String warning = warning(level, latencyNs, type);
             if (warning != null) {
-                LOGGER.warn("{}: directory={} type={} latencyUs={}", warning, disk, type, latencyNs / 1_000);
+                LOGGER.warn("{}: directory={} type={} latencyUs={}", warning, directory, type, latencyNs / 1_000);
             }
             return latencyNs;
         } catch (IOException e) {
-            LOGGER.warn("sync latency cannot be measured: directory={}", disk, e);
+            LOGGER.warn("sync latency cannot be measured: directory={}", directory, e);
             return 0;
         }
     }
@@ -67,10 +67,10 @@ public final class FsyncLatencyProbe {
      * @param name the name of a file that does not exist yet
      * @return the median in nanoseconds
      */
-    public static long measure(StorageDirectory disk, String name) throws IOException {
+    public static long measure(StorageDirectory directory, String name) throws IOException {
         long[] latencies = new long[SYNC_COUNT];
         int count = 0;
-        try (DiskFile file = disk.open(name)) {
+        try (DiskFile file = directory.open(name)) {
             ByteBuffer bytes = ByteBuffer.allocateDirect(WRITE_LENGTH);
             // The first write allocates space, so it is not measured.
             file.write(0, bytes);
@@ -84,7 +84,7 @@ public final class FsyncLatencyProbe {
                 count++;
             }
         } finally {
-            disk.delete(name);
+            directory.delete(name);
         }
         Arrays.sort(latencies, 0, count);
         return latencies[count / 2];

@@ -35,48 +35,48 @@ final class JournalRecovery {
             FsyncLatencyProbe.FILE,
             CheckpointFormat.TEMPORARY_FILE);
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final JournalConfig config;
     private final JournalRecoveryHandler handler;
-    private final TruncatedJournalDataBackup setAside;
+    private final TruncatedJournalDataBackup backup;
 
-    JournalRecovery(StorageDirectory disk, JournalConfig config, JournalRecoveryHandler handler) {
-        this.disk = disk;
+    JournalRecovery(StorageDirectory directory, JournalConfig config, JournalRecoveryHandler handler) {
+        this.directory = directory;
         this.config = config;
         this.handler = handler;
-        setAside = new TruncatedJournalDataBackup(disk);
+        backup = new TruncatedJournalDataBackup(directory);
     }
 
     RecoveredJournal run() throws IOException, JournalOpenException {
-        JournalSegmentListing listing = new JournalSegmentListing(disk);
+        JournalSegmentListing listing = new JournalSegmentListing(directory);
         List<SegmentHeader> segments = listing.load();
         if (segments.isEmpty()) {
             clearFiles(listing, List.of());
             return create();
         }
         long startNs = System.nanoTime();
-        CheckpointRecovery checkpoint = new CheckpointRecovery(disk, segments, handler);
+        CheckpointRecovery checkpoint = new CheckpointRecovery(directory, segments, handler);
         JournalRecoveryScan scan = checkpoint.read();
         LOGGER.info(
                 "journal read: directory={} segments={} startPosition={} endPosition={} tookMs={}",
-                disk,
+                directory,
                 segments.size(),
                 checkpoint.startPosition(),
                 scan.endPosition(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
         if (checkpoint.isUnusable()) {
-            setAside.rename(CheckpointFormat.FILE);
+            backup.rename(CheckpointFormat.FILE);
         }
         List<SpareSegmentPool.Spare> spares = SpareSegmentPool.find(
-                disk, config.segmentLength(), segments.get(0).journalId());
+                directory, config.segmentLength(), segments.get(0).journalId());
         clearFiles(listing, spares);
         return truncateAndSync(segments, scan, spares);
     }
 
     private void clearFiles(JournalSegmentListing listing, List<SpareSegmentPool.Spare> spares) throws IOException {
         if (listing.headlessFile() != null) {
-            LOGGER.info("segment without header set aside: directory={} segment={}", disk, listing.headlessFile());
-            setAside.rename(listing.headlessFile());
+            LOGGER.info("segment without header set aside: directory={} segment={}", directory, listing.headlessFile());
+            backup.rename(listing.headlessFile());
         }
         if (listing.next() != null) {
             clearNext(listing);
@@ -86,10 +86,10 @@ final class JournalRecovery {
         if (isWhole(DiskFullSegmentReserve.PREPARED_FILE)) {
             kept.add(DiskFullSegmentReserve.PREPARED_FILE);
         }
-        for (String name : disk.list()) {
+        for (String name : directory.list()) {
             boolean isTemporary = TEMPORARY_FILES.contains(name) || SpareSegmentPool.isFileName(name);
             if (isTemporary && !kept.contains(name)) {
-                disk.delete(name);
+                directory.delete(name);
             }
         }
     }
@@ -102,18 +102,18 @@ final class JournalRecovery {
     private void clearNext(JournalSegmentListing listing) throws IOException {
         String name = listing.next().fileName();
         if (listing.holdsNextRecords()) {
-            LOGGER.info("segment that had not begun set aside: directory={} segment={}", disk, name);
-            setAside.rename(name);
+            LOGGER.info("segment that had not begun set aside: directory={} segment={}", directory, name);
+            backup.rename(name);
         } else {
-            disk.rename(name, DiskFullSegmentReserve.PREPARED_FILE);
+            directory.rename(name, DiskFullSegmentReserve.PREPARED_FILE);
         }
     }
 
     private boolean isWhole(String name) throws IOException {
-        if (!disk.list().contains(name)) {
+        if (!directory.list().contains(name)) {
             return false;
         }
-        try (DiskFile file = disk.openToRead(name)) {
+        try (DiskFile file = directory.openToRead(name)) {
             return file.length() == config.segmentLength();
         }
     }
@@ -122,18 +122,18 @@ final class JournalRecovery {
         int length = Math.min(FIRST_LENGTH, config.segmentLength());
         SegmentHeader header = SegmentHeader.create(
                 new SecureRandom().nextLong(), 0, config.clock().millis(), length);
-        DiskFile file = NextJournalSegmentPreparer.createSparseFile(disk, length);
+        DiskFile file = NextJournalSegmentPreparer.createSparseFile(directory, length);
         try {
             if (config.level() == DurabilityLevel.FSYNC) {
                 // Allocate the blocks, so that later fsyncs need not update metadata.
                 fill(file, 0, length);
             }
-            NextJournalSegmentPreparer.installAsSegment(disk, file, NextJournalSegmentPreparer.SPARSE_FILE, header);
+            NextJournalSegmentPreparer.installAsSegment(directory, file, NextJournalSegmentPreparer.SPARSE_FILE, header);
         } catch (IOException e) {
             file.close();
             throw e;
         }
-        LOGGER.info("journal created: directory={} segmentLength={}", disk, config.segmentLength());
+        LOGGER.info("journal created: directory={} segmentLength={}", directory, config.segmentLength());
         return new RecoveredJournal(List.of(header), file, header.firstRecordPosition(), false, List.of(), false);
     }
 
@@ -143,12 +143,12 @@ final class JournalRecovery {
         // Newest first, so that a crash in between leaves no gap.
         for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
             String name = segments.get(index).fileName();
-            LOGGER.info("segment of an incomplete group set aside: directory={} segment={}", disk, name);
-            setAside.rename(name);
+            LOGGER.info("segment of an incomplete group set aside: directory={} segment={}", directory, name);
+            backup.rename(name);
         }
         forceUnsynced(segments, scan.endSegment());
         SegmentHeader last = segments.get(scan.endSegment());
-        DiskFile file = disk.open(last.fileName());
+        DiskFile file = directory.open(last.fileName());
         try {
             clearTail(file, last, scan);
             fill(file, file.length(), last.segmentLength());
@@ -158,10 +158,10 @@ final class JournalRecovery {
             file.close();
             throw e;
         }
-        disk.sync();
+        directory.sync();
         LOGGER.info(
                 "journal recovered: directory={} segments={} endPosition={}",
-                disk,
+                directory,
                 scan.endSegment() + 1,
                 scan.endPosition());
         return new RecoveredJournal(
@@ -180,7 +180,7 @@ final class JournalRecovery {
         long syncedPosition = segments.get(last).syncedPosition();
         for (SegmentHeader segment : segments.subList(0, last)) {
             if (segment.nextBasePosition() > syncedPosition) {
-                try (DiskFile file = disk.open(segment.fileName())) {
+                try (DiskFile file = directory.open(segment.fileName())) {
                     file.force();
                 }
             }
@@ -191,10 +191,10 @@ final class JournalRecovery {
         long offset = scan.endPosition() - segment.basePosition();
         long length = scan.tornEnd() - scan.endPosition();
         if (length > 0) {
-            String copy = setAside.copy(file, segment.fileName(), offset, length);
+            String copy = backup.copy(file, segment.fileName(), offset, length);
             LOGGER.info(
                     "torn tail set aside: directory={} segment={} offset={} length={} copy={}",
-                    disk,
+                    directory,
                     segment.fileName(),
                     offset,
                     length,

@@ -14,7 +14,7 @@ import java.util.List;
 final class JournalRecoveryScan {
     private static final int NO_GROUP = -1;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final List<SegmentHeader> segments;
     private final RecoveredRecordHandler onRecord;
     private final RecoveredRecordHandler onBatch;
@@ -30,17 +30,17 @@ final class JournalRecoveryScan {
     private long tornEnd;
     private long highestSynced = JournalRecordScanner.TailScanResult.NO_CLAIM;
 
-    JournalRecoveryScan(StorageDirectory disk, List<SegmentHeader> segments, RecoveredRecordHandler onRecord) {
-        this(disk, segments, onRecord, batch -> {});
+    JournalRecoveryScan(StorageDirectory directory, List<SegmentHeader> segments, RecoveredRecordHandler onRecord) {
+        this(directory, segments, onRecord, batch -> {});
     }
 
     /** @param onBatch receives the internal batch records, in order with the others */
     JournalRecoveryScan(
-            StorageDirectory disk,
+            StorageDirectory directory,
             List<SegmentHeader> segments,
             RecoveredRecordHandler onRecord,
             RecoveredRecordHandler onBatch) {
-        this.disk = disk;
+        this.directory = directory;
         this.segments = segments;
         this.onRecord = onRecord;
         this.onBatch = onBatch;
@@ -97,7 +97,7 @@ final class JournalRecoveryScan {
         String reason;
         do {
             SegmentHeader segment = segments.get(index);
-            try (DiskFile file = disk.openToRead(segment.fileName())) {
+            try (DiskFile file = directory.openToRead(segment.fileName())) {
                 scanner.open(file, segment.basePosition());
                 position = scanSegment(index, Math.max(start, segment.firstRecordPosition()), recordLimit(index));
             }
@@ -118,7 +118,7 @@ final class JournalRecoveryScan {
         for (int index = firstSegment; position < end && index < segments.size(); index++) {
             SegmentHeader segment = segments.get(index);
             long limit = Math.min(recordLimit(index), end);
-            try (DiskFile file = disk.openToRead(segment.fileName())) {
+            try (DiskFile file = directory.openToRead(segment.fileName())) {
                 scanner.open(file, segment.basePosition());
                 position = scanSegment(index, Math.max(start, segment.firstRecordPosition()), limit);
             }
@@ -188,7 +188,7 @@ final class JournalRecoveryScan {
         long position = groupStart;
         for (int index = groupSegment; index <= lastSegment; index++) {
             SegmentHeader segment = segments.get(index);
-            try (DiskFile file = disk.openToRead(segment.fileName())) {
+            try (DiskFile file = directory.openToRead(segment.fileName())) {
                 groupScanner.open(file, segment.basePosition());
                 position = Math.max(position, segment.firstRecordPosition());
                 deliver(groupScanner, position, Math.min(lastPosition, recordLimit(index) - 1), segment);
@@ -230,7 +230,7 @@ final class JournalRecoveryScan {
         for (int index = endSegment; index < segments.size(); index++) {
             SegmentHeader segment = segments.get(index);
             long start = index == endSegment ? endPosition : segment.firstRecordPosition();
-            try (DiskFile file = disk.openToRead(segment.fileName())) {
+            try (DiskFile file = directory.openToRead(segment.fileName())) {
                 scanner.open(file, segment.basePosition());
                 // Everything beyond the end of the file reads as zeros.
                 long limit = Math.min(segment.nextBasePosition(), segment.basePosition() + file.length());

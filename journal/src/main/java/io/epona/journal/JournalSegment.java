@@ -73,7 +73,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
      * fails; it never returns a record that was not there.
      */
     public static final class SegmentRecords implements Closeable {
-        private final StorageDirectory disk;
+        private final StorageDirectory directory;
         private final long journalId;
         private final JournalSegment segment;
         private final long end;
@@ -83,14 +83,14 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         private DiskFile file;
 
         SegmentRecords(
-                StorageDirectory disk,
+                StorageDirectory directory,
                 long journalId,
                 JournalSegment segment,
                 long firstRecord,
                 long end,
                 JournalDamageMonitor damage) {
             this.damage = damage;
-            this.disk = disk;
+            this.directory = directory;
             this.journalId = journalId;
             this.segment = segment;
             this.position = firstRecord;
@@ -120,7 +120,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
          */
         public boolean next(JournalRecordView view) throws IOException {
             if (file == null) {
-                file = disk.openToRead(segment.file());
+                file = directory.openToRead(segment.file());
                 scanner = new JournalRecordScanner(journalId);
                 scanner.open(file, SegmentHeader.basePosition(segment.file()));
             }
@@ -160,7 +160,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
          * has the segment afterwards.
          */
         public void readRaw(long from, ByteBuffer destination) throws IOException {
-            try (DiskFile raw = disk.openToRead(segment.file())) {
+            try (DiskFile raw = directory.openToRead(segment.file())) {
                 raw.read(from - segment.basePosition(), destination);
             }
             if (destination.hasRemaining()) {

@@ -13,12 +13,12 @@ final class JournalSegmentListing {
     /** A header that is being overwritten may be read half old and half new. */
     private static final int READ_ATTEMPTS = 3;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private String headlessFile;
     private SegmentHeader next;
 
-    JournalSegmentListing(StorageDirectory disk) {
-        this.disk = disk;
+    JournalSegmentListing(StorageDirectory directory) {
+        this.directory = directory;
     }
 
     /** The newest file if a crash left it without a header, otherwise null. */
@@ -36,7 +36,7 @@ final class JournalSegmentListing {
      * header, so none of the records were synced.
      */
     boolean holdsNextRecords() throws IOException {
-        try (DiskFile file = disk.openToRead(next.fileName())) {
+        try (DiskFile file = directory.openToRead(next.fileName())) {
             JournalRecordScanner scanner = new JournalRecordScanner(next.journalId());
             scanner.open(file, next.basePosition());
             long start = next.firstRecordPosition();
@@ -50,7 +50,7 @@ final class JournalSegmentListing {
     /** Reads all headers, oldest first, possibly none. Omits a newest file that is not a segment. */
     List<SegmentHeader> load() throws IOException, JournalOpenException {
         List<String> names =
-                disk.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
+                directory.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
         List<SegmentHeader> segments = new ArrayList<>();
         for (String name : names) {
             byte[] bytes = readHeader(name);
@@ -81,7 +81,7 @@ final class JournalSegmentListing {
 
     private byte[] readHeader(String name) throws IOException {
         byte[] bytes = new byte[SegmentHeader.MAX_LENGTH];
-        try (DiskFile file = disk.openToRead(name)) {
+        try (DiskFile file = directory.openToRead(name)) {
             for (int attempt = 0; attempt < READ_ATTEMPTS && !SegmentHeader.isIntact(bytes); attempt++) {
                 file.read(0, ByteBuffer.wrap(bytes));
             }
@@ -133,7 +133,7 @@ final class JournalSegmentListing {
      */
     private boolean holdsRecords(String name, SegmentHeader previous) throws IOException {
         long base = SegmentHeader.basePosition(name);
-        try (DiskFile file = disk.openToRead(name)) {
+        try (DiskFile file = directory.openToRead(name)) {
             JournalRecordScanner scanner = new JournalRecordScanner(previous == null ? 0 : previous.journalId());
             scanner.open(file, base);
             long start = base + SegmentHeader.LENGTH;

@@ -41,11 +41,11 @@ final class JournalWriter implements Runnable {
 
     private final Thread thread = new Thread(this, "epona-journal-writer");
     private final ReentrantLock writing = new ReentrantLock();
-    private final SegmentFileMaintenanceThread pipeline;
+    private final SegmentFileMaintenanceThread maintenance;
     private final DurabilityListener listener;
     private final InstantSource clock;
-    private final JournalThreading scheduling;
-    private final JournalBatchChecksummer sealer;
+    private final JournalThreading threading;
+    private final JournalBatchChecksummer checksummer;
     private final long journalId;
 
     private final JournalGroupBoundaries published;
@@ -80,22 +80,22 @@ final class JournalWriter implements Runnable {
 
     JournalWriter(
             JournalConfig config,
-            RecoveredJournal log,
-            SegmentFileMaintenanceThread pipeline,
+            RecoveredJournal journal,
+            SegmentFileMaintenanceThread maintenance,
             JournalWriteBuffer first,
             DurabilityListener listener,
-            JournalThreading scheduling) {
-        this.scheduling = scheduling;
-        this.pipeline = pipeline;
+            JournalThreading threading) {
+        this.threading = threading;
+        this.maintenance = maintenance;
         this.listener = listener;
         clock = config.clock();
-        journalId = log.newest().journalId();
-        sealer = new JournalBatchChecksummer(journalId);
+        journalId = journal.newest().journalId();
+        checksummer = new JournalBatchChecksummer(journalId);
         head = first;
-        file = log.file();
-        segmentBase = log.newest().basePosition();
-        endsWithCloseMarker = log.endsWithCloseMarker();
-        writePosition = log.endPosition();
+        file = journal.file();
+        segmentBase = journal.newest().basePosition();
+        endsWithCloseMarker = journal.endsWithCloseMarker();
+        writePosition = journal.endPosition();
         endPosition = writePosition;
         // An owner that exits without closing the journal is treated as having crashed.
         thread.setDaemon(true);
@@ -105,7 +105,7 @@ final class JournalWriter implements Runnable {
     }
 
     void start() {
-        if (scheduling.isThreaded()) {
+        if (threading.isThreaded()) {
             thread.start();
         }
     }
@@ -154,7 +154,7 @@ final class JournalWriter implements Runnable {
             boolean isSynced = level == DurabilityLevel.FSYNC || isSyncDue(position);
             long typicalNs = isSynced ? typicalSyncNs : typicalWriteNs;
             // A buffer boundary may be a segment boundary, and rolling can take long.
-            if (failure != null || typicalNs > QUICK_NS || head.next() != null || pipeline.hasBackgroundSyncs()) {
+            if (failure != null || typicalNs > QUICK_NS || head.next() != null || maintenance.hasBackgroundSyncs()) {
                 return false;
             }
             if (level == DurabilityLevel.FSYNC) {
@@ -206,7 +206,7 @@ final class JournalWriter implements Runnable {
     void close() {
         isClosing = true;
         LockSupport.unpark(thread);
-        if (!scheduling.isThreaded()) {
+        if (!threading.isThreaded()) {
             run();
         }
         boolean wasInterrupted = false;
@@ -232,7 +232,7 @@ final class JournalWriter implements Runnable {
             if (failure == null) {
                 writeCloseMarker();
                 file.close();
-                pipeline.close();
+                maintenance.close();
             }
         } catch (Throwable e) {
             fail(e);
@@ -263,8 +263,8 @@ final class JournalWriter implements Runnable {
 
     /** Whether something before a position waits to be synced. */
     private boolean isSyncDue(long position) {
-        long synced = pipeline.syncedGroupsPosition();
-        long requested = pipeline.requestedPosition();
+        long synced = maintenance.syncedGroupsPosition();
+        long requested = maintenance.requestedPosition();
         return Math.min(syncTarget, position) > synced || requested > synced && requested <= position;
     }
 
@@ -287,7 +287,7 @@ final class JournalWriter implements Runnable {
 
     private void doWork(long target) throws IOException {
         JournalFsyncEvent event = FlightRecorderDetector.isOn() ? JournalFsyncEvent.begun() : null;
-        long startNs = scheduling.nanoTime();
+        long startNs = threading.nanoTime();
         long start = durablePosition;
         boolean isSynced = isSyncDue(target);
         endsWithCloseMarker &= writePosition == target;
@@ -303,19 +303,19 @@ final class JournalWriter implements Runnable {
                 writePosition = next.basePosition();
             }
         }
-        writtenNs = scheduling.nanoTime();
+        writtenNs = threading.nanoTime();
         if (isSynced) {
-            pipeline.awaitBackgroundSyncs();
+            maintenance.awaitBackgroundSyncs();
             // A failed force is never retried: the kernel may have dropped the dirty pages, and a second force could
             // report success for bytes that were lost.
             file.force();
-            pipeline.onSynced(target, target);
+            maintenance.onSynced(target, target);
         }
-        long nowNs = scheduling.nanoTime();
+        long nowNs = threading.nanoTime();
         durableNs = nowNs;
         durablePosition = target;
         measure(nowNs - startNs, isSynced);
-        pipeline.onBatch(target - start, nowNs);
+        maintenance.onBatch(target - start, nowNs);
         if (event != null && isSynced) {
             event.end(target - start);
         }
@@ -337,7 +337,7 @@ final class JournalWriter implements Runnable {
         int offset = head.offset(writePosition);
         int end = head.offset(limit);
         ByteBuffer bytes = head.bytes();
-        sealer.seal(bytes, offset, end, writePosition, pipeline.syncedPosition());
+        checksummer.seal(bytes, offset, end, writePosition, maintenance.syncedPosition());
         file.write(writePosition - segmentBase, bytes.limit(end).position(offset));
         writePosition = limit;
         endPosition = limit;
@@ -347,27 +347,27 @@ final class JournalWriter implements Runnable {
     private void roll(boolean isSynced) throws IOException {
         JournalSegmentRollEvent event = FlightRecorderDetector.isOn() ? JournalSegmentRollEvent.begun() : null;
         if (isSynced) {
-            pipeline.awaitBackgroundSyncs();
+            maintenance.awaitBackgroundSyncs();
             file.force();
-            pipeline.onSynced(endPosition, durablePosition);
+            maintenance.onSynced(endPosition, durablePosition);
         }
         DiskFile finished = file;
-        file = pipeline.begin(new SegmentHeader(
+        file = maintenance.begin(new SegmentHeader(
                 journalId,
                 head.segmentBase(),
                 endPosition,
-                pipeline.syncedPosition(),
+                maintenance.syncedPosition(),
                 head.segmentCreatedMs(),
                 head.segmentLength(),
                 SegmentHeader.NO_FORMER));
         segmentBase = head.segmentBase();
         if (!isSynced) {
-            pipeline.syncHeaderInBackground(file);
+            maintenance.syncHeaderInBackground(file);
         }
-        if (pipeline.syncedPosition() >= endPosition) {
+        if (maintenance.syncedPosition() >= endPosition) {
             finished.close();
         } else {
-            pipeline.syncAndCloseInBackground(finished, endPosition, durablePosition);
+            maintenance.syncAndCloseInBackground(finished, endPosition, durablePosition);
         }
         if (event != null) {
             event.end(SegmentHeader.fileName(segmentBase));
@@ -380,15 +380,15 @@ final class JournalWriter implements Runnable {
      */
     private void writeCloseMarker() throws IOException {
         if (!endsWithCloseMarker) {
-            pipeline.awaitBackgroundSyncs();
-            if (pipeline.syncedPosition() < endPosition) {
+            maintenance.awaitBackgroundSyncs();
+            if (maintenance.syncedPosition() < endPosition) {
                 file.force();
             }
-            ByteBuffer claim = sealer.sealCloseMarker(endPosition, clock.millis());
+            ByteBuffer claim = checksummer.sealCloseMarker(endPosition, clock.millis());
             file.write(endPosition - segmentBase, claim);
             file.force();
         }
-        pipeline.onSynced(endPosition, endPosition);
+        maintenance.onSynced(endPosition, endPosition);
     }
 
     private void fail(Throwable cause) {
@@ -398,7 +398,7 @@ final class JournalWriter implements Runnable {
                 cause);
         failure = e;
         listener.onFailed(e);
-        pipeline.abort();
+        maintenance.abort();
         close(file, e);
     }
 

@@ -33,7 +33,7 @@ final class NextJournalSegmentPreparer {
      */
     private static final int AMPLE_SEGMENTS = 5;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final JournalConfig config;
     private final SpareSegmentPool pool;
     private final DiskFullSegmentReserve reserve;
@@ -51,13 +51,13 @@ final class NextJournalSegmentPreparer {
 
     /** @param wakePipeline causes {@link #step} to be called soon */
     NextJournalSegmentPreparer(
-            StorageDirectory disk,
+            StorageDirectory directory,
             JournalConfig config,
             SpareSegmentPool pool,
             DiskFullSegmentReserve reserve,
             SegmentHeader newest,
             Runnable wakePipeline) {
-        this.disk = disk;
+        this.directory = directory;
         this.config = config;
         this.pool = pool;
         this.reserve = reserve;
@@ -112,7 +112,7 @@ final class NextJournalSegmentPreparer {
         wakePipeline.run();
         try {
             // Fails if the file was removed since it was named: records in it must not be reported as durable.
-            disk.openToRead(begun.fileName()).close();
+            directory.openToRead(begun.fileName()).close();
             if (begun.segmentLength() > preparedLength) {
                 taken.write(begun.segmentLength() - 1, ByteBuffer.allocate(1));
             }
@@ -143,14 +143,14 @@ final class NextJournalSegmentPreparer {
                 }
             }
         } catch (InterruptedException e) {
-            throw new IOException("interrupted while a segment was prepared: directory=" + disk, e);
+            throw new IOException("interrupted while a segment was prepared: directory=" + directory, e);
         } finally {
             isUrgent = false;
         }
         if (file == null) {
             throw new IOException(
-                    "cannot prepare a segment: directory=" + disk + " length=" + config.segmentLength()
-                            + " usableSpace=" + disk.usableSpace(),
+                    "cannot prepare a segment: directory=" + directory + " length=" + config.segmentLength()
+                            + " usableSpace=" + directory.usableSpace(),
                     failure == null ? reserve.lastFailure() : failure);
         }
     }
@@ -213,10 +213,10 @@ final class NextJournalSegmentPreparer {
         }
         if (taken != null) {
             publish(
-                    installAsSegment(disk.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
+                    installAsSegment(directory.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
                     taken);
         } else if (reserve.hasRoom(AMPLE_SEGMENTS)) {
-            publish(installAsSegment(createSparseFile(disk, config.segmentLength()), SPARSE_FILE, wanted), null);
+            publish(installAsSegment(createSparseFile(directory, config.segmentLength()), SPARSE_FILE, wanted), null);
         }
     }
 
@@ -229,7 +229,7 @@ final class NextJournalSegmentPreparer {
     private synchronized long fail(SegmentHeader wanted, IOException cause, boolean isAwaited) {
         boolean isFirst = failure == null;
         if (isFirst) {
-            LOGGER.warn("next segment cannot be prepared: directory={} segment={}", disk, wanted.fileName(), cause);
+            LOGGER.warn("next segment cannot be prepared: directory={} segment={}", directory, wanted.fileName(), cause);
         }
         failure = cause;
         if (isFirst || isUrgent && !isAwaited) {
@@ -251,7 +251,7 @@ final class NextJournalSegmentPreparer {
     /** A file that cannot be named is deleted, since its state is unknown. */
     private DiskFile installAsSegment(DiskFile newFile, String name, SegmentHeader newHeader) throws IOException {
         try {
-            installAsSegment(disk, newFile, name, newHeader);
+            installAsSegment(directory, newFile, name, newHeader);
             return newFile;
         } catch (IOException e) {
             close(newFile);
@@ -263,11 +263,11 @@ final class NextJournalSegmentPreparer {
 
     private void delete(String name) {
         try {
-            if (disk.list().contains(name)) {
-                disk.delete(name);
+            if (directory.list().contains(name)) {
+                directory.delete(name);
             }
         } catch (IOException e) {
-            LOGGER.warn("prepared segment cannot be deleted: directory={} file={}", disk, name, e);
+            LOGGER.warn("prepared segment cannot be deleted: directory={} file={}", directory, name, e);
         }
     }
 
@@ -275,24 +275,24 @@ final class NextJournalSegmentPreparer {
         try {
             closed.close();
         } catch (IOException e) {
-            LOGGER.warn("prepared segment cannot be closed: directory={}", disk, e);
+            LOGGER.warn("prepared segment cannot be closed: directory={}", directory, e);
         }
     }
 
     /** Creates a sparse file of the segment size. */
-    static DiskFile createSparseFile(StorageDirectory disk, int length) throws IOException {
-        DiskFile hole = disk.open(SPARSE_FILE);
+    static DiskFile createSparseFile(StorageDirectory directory, int length) throws IOException {
+        DiskFile hole = directory.open(SPARSE_FILE);
         hole.write(length - 1, ByteBuffer.allocate(1));
         return hole;
     }
 
     /** Syncs the header and then gives the file its segment name, so that no segment is ever seen without a header. */
-    static void installAsSegment(StorageDirectory disk, DiskFile file, String name, SegmentHeader header)
+    static void installAsSegment(StorageDirectory directory, DiskFile file, String name, SegmentHeader header)
             throws IOException {
         file.write(0, header.encode());
         file.force();
-        disk.rename(name, header.fileName());
-        disk.sync();
+        directory.rename(name, header.fileName());
+        directory.sync();
     }
 
     /** On close, returns the unused file to the spares, or deletes it if it is sparse. */
@@ -312,14 +312,14 @@ final class NextJournalSegmentPreparer {
         close(left);
         try {
             if (leftSpare == null) {
-                disk.delete(name);
+                directory.delete(name);
             } else {
-                disk.rename(name, leftSpare.name());
+                directory.rename(name, leftSpare.name());
             }
-            disk.sync();
+            directory.sync();
         } catch (IOException e) {
             // Recovery cleans this up too.
-            LOGGER.warn("cannot release the prepared segment: directory={} file={}", disk, name, e);
+            LOGGER.warn("cannot release the prepared segment: directory={} file={}", directory, name, e);
         }
     }
 

@@ -22,15 +22,15 @@ import java.util.Optional;
 public final class ReadOnlyJournalInspector {
     private static final int LIST_ATTEMPTS = 10;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory storageDirectory;
     private final JournalRecordView view = new JournalRecordView();
     private List<SegmentHeader> segments;
     private String headlessFile;
     /** The end of the last record passed to the visitor. */
     private long nextPosition;
 
-    private ReadOnlyJournalInspector(StorageDirectory disk) {
-        this.disk = disk;
+    private ReadOnlyJournalInspector(StorageDirectory storageDirectory) {
+        this.storageDirectory = storageDirectory;
     }
 
     /**
@@ -44,8 +44,8 @@ public final class ReadOnlyJournalInspector {
     }
 
     /** Like {@link #open(Path)}, for files that are not a plain directory of segments. */
-    public static ReadOnlyJournalInspector open(StorageDirectory disk) throws IOException, JournalOpenException {
-        ReadOnlyJournalInspector inspection = new ReadOnlyJournalInspector(disk);
+    public static ReadOnlyJournalInspector open(StorageDirectory storageDirectory) throws IOException, JournalOpenException {
+        ReadOnlyJournalInspector inspection = new ReadOnlyJournalInspector(storageDirectory);
         inspection.list();
         return inspection;
     }
@@ -54,7 +54,7 @@ public final class ReadOnlyJournalInspector {
         for (int attempt = 1; ; attempt++) {
             List<String> before = names();
             try {
-                JournalSegmentListing listing = new JournalSegmentListing(disk);
+                JournalSegmentListing listing = new JournalSegmentListing(storageDirectory);
                 segments = listing.load();
                 headlessFile = listing.headlessFile();
                 break;
@@ -66,17 +66,17 @@ public final class ReadOnlyJournalInspector {
             }
         }
         if (segments.isEmpty()) {
-            throw new JournalOpenException("no journal here: directory=" + disk);
+            throw new JournalOpenException("no journal here: directory=" + storageDirectory);
         }
     }
 
     private List<String> names() throws IOException {
-        return disk.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
+        return storageDirectory.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
     }
 
     /** Verifies and describes the checkpoint, if there is one. */
     public Optional<JournalCheckpoint> checkpoint() throws IOException {
-        try (CheckpointFile file = CheckpointFile.open(disk)) {
+        try (CheckpointFile file = CheckpointFile.open(storageDirectory)) {
             return file == null ? Optional.empty() : Optional.of(describe(file));
         }
     }
@@ -156,12 +156,12 @@ public final class ReadOnlyJournalInspector {
      * @throws JournalCorruptException if opening the journal would throw it
      */
     public long recover(JournalRecoveryHandler handler) throws IOException, JournalCorruptException {
-        return new CheckpointRecovery(disk, segments, handler).read().endPosition();
+        return new CheckpointRecovery(storageDirectory, segments, handler).read().endPosition();
     }
 
     private JournalRecoveryScan scan(JournalVisitor visitor) {
         return new JournalRecoveryScan(
-                disk, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
+                storageDirectory, segments, record -> onRecord(record, visitor), batch -> onBatch(batch, visitor));
     }
 
     /** @return the position at which to resume after segments were dropped during the read */
@@ -209,7 +209,7 @@ public final class ReadOnlyJournalInspector {
         long limit = scan.recordLimit(index);
         long groupPosition = scan.incompleteGroup(e.position());
         JournalRecordScanner scanner = new JournalRecordScanner(segment.journalId());
-        try (DiskFile file = disk.openToRead(segment.fileName())) {
+        try (DiskFile file = storageDirectory.openToRead(segment.fileName())) {
             scanner.open(file, segment.basePosition());
             boolean isValid = scanner.find(e.position(), limit) != 0;
             if (isValid && scanner.type() >= JournalRecordFormat.TYPE_BATCH) {
@@ -251,7 +251,7 @@ public final class ReadOnlyJournalInspector {
         for (int index = indexOf(from); index <= indexOf(to); index++) {
             SegmentHeader segment = segments.get(index);
             JournalRecordScanner scanner = new JournalRecordScanner(segment.journalId());
-            try (DiskFile file = disk.openToRead(segment.fileName())) {
+            try (DiskFile file = storageDirectory.openToRead(segment.fileName())) {
                 scanner.open(file, segment.basePosition());
                 position = Math.max(position, segment.firstRecordPosition());
                 long limit = Math.min(to, scan.recordLimit(index));

@@ -36,15 +36,15 @@ final class SegmentFileMaintenanceThread {
     /** Replaces the newest segment's base once its header is durable; no position is higher. */
     private static final long HEADER_DURABLE = Long.MAX_VALUE;
 
-    private final StorageDirectory disk;
-    private final JournalThreading scheduling;
+    private final StorageDirectory directory;
+    private final JournalThreading threading;
     private final Thread thread = new Thread(this::run, "epona-journal-pipeline");
     private final LinkedBlockingDeque<Runnable> tasks = new LinkedBlockingDeque<>();
     private final SpareSegmentPool pool;
     private final DiskFullSegmentReserve reserve;
-    private final JournalSegmentRecycler drops;
+    private final JournalSegmentRecycler recycler;
     private final NextJournalSegmentPreparer next;
-    private final BackgroundSegmentFsyncs syncs;
+    private final BackgroundSegmentFsyncs fsyncs;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
@@ -71,28 +71,28 @@ final class SegmentFileMaintenanceThread {
 
     private record WaitingTask(long position, Runnable task) {}
 
-    /** @param log the recovered log, which is synced */
+    /** @param journal the recovered log, which is synced */
     SegmentFileMaintenanceThread(
-            StorageDirectory disk, JournalConfig config, RecoveredJournal log, JournalThreading scheduling) {
-        this.disk = disk;
-        this.scheduling = scheduling;
-        syncedPosition = log.endPosition();
+            StorageDirectory directory, JournalConfig config, RecoveredJournal journal, JournalThreading threading) {
+        this.directory = directory;
+        this.threading = threading;
+        syncedPosition = journal.endPosition();
         syncedGroupsPosition = syncedPosition;
-        syncs = new BackgroundSegmentFsyncs(disk, scheduling, this::poll);
-        pool = new SpareSegmentPool(log.spares());
-        reserve = new DiskFullSegmentReserve(disk, config.segmentLength(), pool, log.isWholeFileLeft(), scheduling);
+        fsyncs = new BackgroundSegmentFsyncs(directory, threading, this::poll);
+        pool = new SpareSegmentPool(journal.spares());
+        reserve = new DiskFullSegmentReserve(directory, config.segmentLength(), pool, journal.isWholeFileLeft(), threading);
         next = new NextJournalSegmentPreparer(
-                disk, config, pool, reserve, log.newest(), () -> tasks.addFirst(this::prepareNext));
-        drops = new JournalSegmentRecycler(
-                disk, config.segmentLength(), config.spareSegments(), pool, this::requestSync, scheduling);
-        busyAtNs = scheduling.nanoTime() - BUSY_NS;
+                directory, config, pool, reserve, journal.newest(), () -> tasks.addFirst(this::prepareNext));
+        recycler = new JournalSegmentRecycler(
+                directory, config.segmentLength(), config.spareSegments(), pool, this::requestSync, threading);
+        busyAtNs = threading.nanoTime() - BUSY_NS;
         thread.setDaemon(true);
     }
 
     /** @param onSyncRequested wakes the writer */
     void start(Runnable onSyncRequested) {
         syncRequested = onSyncRequested;
-        if (scheduling.isThreaded()) {
+        if (threading.isThreaded()) {
             thread.start();
         }
     }
@@ -128,7 +128,7 @@ final class SegmentFileMaintenanceThread {
     /** Returns 0 if the file system cannot be queried. */
     long usableSpace() {
         try {
-            return disk.usableSpace();
+            return directory.usableSpace();
         } catch (IOException e) {
             return 0;
         }
@@ -137,11 +137,11 @@ final class SegmentFileMaintenanceThread {
     String describeSpace() {
         String usable;
         try {
-            usable = Long.toString(disk.usableSpace());
+            usable = Long.toString(directory.usableSpace());
         } catch (IOException e) {
             usable = e.toString();
         }
-        return "directory=" + disk + " usableSpace=" + usable + " required=" + reserve.requiredSpace();
+        return "directory=" + directory + " usableSpace=" + usable + " required=" + reserve.requiredSpace();
     }
 
     /** The position before which all records have been synced, by the writer or here; it may lie within a group. */
@@ -202,12 +202,12 @@ final class SegmentFileMaintenanceThread {
     /** Owner thread: queues segments to be dropped, each once the log is synced up to its target. */
     void drop(List<JournalSegmentRecycler.DroppedSegment> segments) {
         hasWaiting = true;
-        tasks.add(() -> segments.forEach(drops::add));
+        tasks.add(() -> segments.forEach(recycler::add));
     }
 
     /** See {@link SegmentJournal#pinSegments}. */
     BooleanSupplier pinSegments() {
-        BooleanSupplier release = drops.pin();
+        BooleanSupplier release = recycler.pin();
         return () -> release.getAsBoolean() && state == State.RUNNING;
     }
 
@@ -248,12 +248,12 @@ final class SegmentFileMaintenanceThread {
                 checkpoint.stop(state == State.CLOSING ? null : new IOException("journal has failed"));
             }
         } catch (InterruptedException e) {
-            LOGGER.error("pipeline was interrupted: directory={}", disk, e);
+            LOGGER.error("pipeline was interrupted: directory={}", directory, e);
         } catch (Throwable e) {
-            LOGGER.error("pipeline has failed: directory={}", disk, e);
+            LOGGER.error("pipeline has failed: directory={}", directory, e);
         } finally {
             hasEnded = true;
-            syncs.failAll();
+            fsyncs.failAll();
             next.end();
         }
     }
@@ -287,11 +287,11 @@ final class SegmentFileMaintenanceThread {
 
     /** Whether background work should yield the disk. */
     private boolean isBusy() {
-        return next.awaitedHeader() == null && scheduling.nanoTime() - busyAtNs < BUSY_NS;
+        return next.awaitedHeader() == null && threading.nanoTime() - busyAtNs < BUSY_NS;
     }
 
     private long prepareNext() {
-        drops.refill(syncedGroupsPosition);
+        recycler.refill(syncedGroupsPosition);
         return next.step(isBusy());
     }
 
@@ -305,8 +305,8 @@ final class SegmentFileMaintenanceThread {
             task.task.run();
             return true;
         });
-        long againNs = drops.step(synced, reserve.isFull() || state == State.CLOSING);
-        hasWaiting = !waiting.isEmpty() || drops.isWaiting();
+        long againNs = recycler.step(synced, reserve.isFull() || state == State.CLOSING);
+        hasWaiting = !waiting.isEmpty() || recycler.isWaiting();
         if (hasWaiting && synced != syncedGroupsPosition) {
             return 0;
         }
@@ -315,17 +315,17 @@ final class SegmentFileMaintenanceThread {
 
     /** Writer thread: starts the next segment. Its header is written, and is durable once the file is synced. */
     DiskFile begin(SegmentHeader header) throws IOException {
-        DiskFile file = next.begin(header, scheduling.isThreaded() ? null : this::poll);
+        DiskFile file = next.begin(header, threading.isThreaded() ? null : this::poll);
         unsyncedHeaderBase = header.basePosition();
         return file;
     }
 
     /** Writer thread: delegates the fsync of the newest segment's header, because the records after it need none. */
     void syncHeaderInBackground(DiskFile file) {
-        syncs.addHeader(file);
+        fsyncs.addHeader(file);
         tasks.addFirst(this::syncNewestHeader);
         if (hasEnded) {
-            syncs.failAll();
+            fsyncs.failAll();
         }
     }
 
@@ -334,7 +334,7 @@ final class SegmentFileMaintenanceThread {
      * next segment be prepared, which follows immediately, before the writer needs it.
      */
     private void syncNewestHeader() {
-        syncs.syncHeader(this::onHeaderSynced, next::failPermanently);
+        fsyncs.syncHeader(this::onHeaderSynced, next::failPermanently);
     }
 
     private void onHeaderSynced() {
@@ -349,10 +349,10 @@ final class SegmentFileMaintenanceThread {
      * @param groupsPosition see {@link #onSynced}
      */
     void syncAndCloseInBackground(DiskFile file, long endPosition, long groupsPosition) throws IOException {
-        syncs.addFinished(file, endPosition, groupsPosition);
+        fsyncs.addFinished(file, endPosition, groupsPosition);
         tasks.addFirst(this::syncOldest);
         if (hasEnded) {
-            syncs.failAll();
+            fsyncs.failAll();
         }
     }
 
@@ -363,17 +363,17 @@ final class SegmentFileMaintenanceThread {
      */
     private void syncOldest() {
         syncNewestHeader();
-        syncs.syncOldest(this::advanceSynced);
+        fsyncs.syncOldest(this::advanceSynced);
     }
 
     /** Whether a background fsync is pending that an fsync of the newest segment must wait for. */
     boolean hasBackgroundSyncs() {
-        return syncs.isPending();
+        return fsyncs.isPending();
     }
 
     /** Waits for the background fsyncs of finished segments and of the newest header. */
     void awaitBackgroundSyncs() throws IOException {
-        syncs.awaitAll();
+        fsyncs.awaitAll();
     }
 
     /** Completes the remaining tasks and waits for the thread to stop. Spares are kept for the next startup. */
@@ -389,7 +389,7 @@ final class SegmentFileMaintenanceThread {
     private void end(State last) {
         state = last;
         tasks.add(() -> {});
-        if (!scheduling.isThreaded()) {
+        if (!threading.isThreaded()) {
             run();
         }
         boolean wasInterrupted = false;

@@ -42,12 +42,12 @@ public final class SegmentJournal implements Journal {
     private final JournalRecordAppender appender;
     private final JournalRecordReader reader;
     private final JournalWriter writer;
-    private final SegmentFileMaintenanceThread pipeline;
-    private final StorageDirectory disk;
+    private final SegmentFileMaintenanceThread maintenance;
+    private final StorageDirectory directory;
     private final long journalId;
     private final long syncLatencyNs;
     private final Closeable lock;
-    private final JournalThreading scheduling;
+    private final JournalThreading threading;
     private final Queue<BackgroundCheckpointWriter.Chunk> checkpointChunks = new ConcurrentLinkedQueue<>();
     private final JournalDamageMonitor damage = new JournalDamageMonitor();
     private BackgroundCheckpointWriter checkpoint;
@@ -55,31 +55,31 @@ public final class SegmentJournal implements Journal {
 
     private SegmentJournal(
             JournalConfig config,
-            StorageDirectory disk,
-            RecoveredJournal log,
+            StorageDirectory directory,
+            RecoveredJournal recoveredJournal,
             Closeable lock,
             DurabilityListener listener,
-            JournalThreading scheduling) {
+            JournalThreading threading) {
         this.config = config;
-        this.scheduling = scheduling;
-        this.disk = disk;
+        this.threading = threading;
+        this.directory = directory;
         this.lock = lock;
-        journalId = log.newest().journalId();
+        journalId = recoveredJournal.newest().journalId();
         hotTail = new JournalTailCache(config.writeBufferLength(), config.hotTailLength(), config.saturationLength());
-        catalog = new JournalSegmentCatalog(disk);
-        log.segments()
+        catalog = new JournalSegmentCatalog(directory);
+        recoveredJournal.segments()
                 .forEach(segment -> catalog.add(
                         segment.basePosition(),
                         segment.segmentLength(),
                         segment.firstRecordPosition(),
                         segment.previousEnd(),
                         segment.createdMs()));
-        appender = new JournalRecordAppender(config, hotTail, catalog, log.endPosition());
+        appender = new JournalRecordAppender(config, hotTail, catalog, recoveredJournal.endPosition());
         reader = new JournalRecordReader(catalog, config.readCacheLength(), journalId, damage);
-        syncLatencyNs = new FsyncLatencyProbe(disk).run(config.level());
-        pipeline = new SegmentFileMaintenanceThread(disk, config, log, scheduling);
-        writer = new JournalWriter(config, log, pipeline, hotTail.newest(), listener, scheduling);
-        pipeline.start(writer::wake);
+        syncLatencyNs = new FsyncLatencyProbe(directory).run(config.level());
+        maintenance = new SegmentFileMaintenanceThread(directory, config, recoveredJournal, threading);
+        writer = new JournalWriter(config, recoveredJournal, maintenance, hotTail.newest(), listener, threading);
+        maintenance.start(writer::wake);
         writer.start();
     }
 
@@ -111,21 +111,21 @@ public final class SegmentJournal implements Journal {
     /** Opens a journal on any {@link StorageDirectory}. Closes the lock when the journal is closed or cannot be opened. */
     static SegmentJournal open(
             JournalConfig config,
-            StorageDirectory disk,
+            StorageDirectory directory,
             Closeable lock,
             JournalRecoveryHandler onRecovered,
             DurabilityListener listener,
-            JournalThreading scheduling)
+            JournalThreading threading)
             throws JournalOpenException {
         boolean isOpen = false;
         try {
-            RecoveredJournal log = new JournalRecovery(disk, config, onRecovered).run();
-            SegmentJournal journal = new SegmentJournal(config, disk, log, lock, listener, scheduling);
+            RecoveredJournal recoveredJournal = new JournalRecovery(directory, config, onRecovered).run();
+            SegmentJournal journal = new SegmentJournal(config, directory, recoveredJournal, lock, listener, threading);
             isOpen = true;
             return journal;
         } catch (IOException | UncheckedIOException e) {
             throw new JournalOpenException(
-                    "journal cannot be recovered: directory=" + disk + " cause=" + FileErrors.describe(e), e);
+                    "journal cannot be recovered: directory=" + directory + " cause=" + FileErrors.describe(e), e);
         } finally {
             if (!isOpen) {
                 JournalDirectoryLocks.release(lock);
@@ -224,12 +224,12 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public long syncedPosition() {
-        return pipeline.syncedGroupsPosition();
+        return maintenance.syncedGroupsPosition();
     }
 
     @Override
     public void requestSync() {
-        pipeline.requestSync(durablePosition());
+        maintenance.requestSync(durablePosition());
     }
 
     /**
@@ -238,7 +238,7 @@ public final class SegmentJournal implements Journal {
      * @return an action to call once, which releases the pin and returns whether all files were kept
      */
     public BooleanSupplier pinSegments() {
-        return pipeline.pinSegments();
+        return maintenance.pinSegments();
     }
 
     /** How long a sync took when the journal was opened, in nanoseconds; 0 if that could not be measured. */
@@ -247,8 +247,8 @@ public final class SegmentJournal implements Journal {
     }
 
     /** For tests. */
-    SegmentFileMaintenanceThread pipeline() {
-        return pipeline;
+    SegmentFileMaintenanceThread maintenance() {
+        return maintenance;
     }
 
     /** For tests. */
@@ -309,7 +309,7 @@ public final class SegmentJournal implements Journal {
         long first = catalog.firstRecord(index);
         boolean isNewest = index == catalog.count() - 1;
         long end = isNewest ? Math.max(first, syncedPosition()) : catalog.recordEnd(index);
-        return new SegmentRecords(disk, journalId, segment, first, end, damage);
+        return new SegmentRecords(directory, journalId, segment, first, end, damage);
     }
 
     @Override
@@ -322,7 +322,7 @@ public final class SegmentJournal implements Journal {
         checkUsable();
         int count = catalog.countBefore(position);
         List<JournalSegmentRecycler.DroppedSegment> dropped = new ArrayList<>(count);
-        long nowNs = scheduling.nanoTime();
+        long nowNs = threading.nanoTime();
         for (int i = 0; i < count; i++) {
             if (catalog.referenceCount(i) != 0) {
                 throw new IllegalStateException("segment is retained: segment="
@@ -333,7 +333,7 @@ public final class SegmentJournal implements Journal {
         }
         if (count > 0) {
             catalog.dropOldest(count);
-            pipeline.drop(dropped);
+            maintenance.drop(dropped);
         }
     }
 
@@ -375,13 +375,13 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public boolean isFull() {
-        return pipeline.isFull();
+        return maintenance.isFull();
     }
 
     @Override
     public boolean hasRoomFor(long length) {
         return length <= appender.maxBodyPerSegment()
-                || pipeline.hasRoomFor(length + appendPosition() - writer.durablePosition());
+                || maintenance.hasRoomFor(length + appendPosition() - writer.durablePosition());
     }
 
     @Override
@@ -401,12 +401,12 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public long usableSpace() {
-        return pipeline.usableSpace();
+        return maintenance.usableSpace();
     }
 
     @Override
     public String describeSpace() {
-        return pipeline.describeSpace();
+        return maintenance.describeSpace();
     }
 
     @Override
@@ -419,13 +419,13 @@ public final class SegmentJournal implements Journal {
             throw new IllegalStateException("a checkpoint is being written: length=" + checkpoint.length());
         }
         checkpoint = new BackgroundCheckpointWriter(
-                disk,
-                pipeline,
+                directory,
+                maintenance,
                 appender::appendPosition,
                 checkpointChunks,
                 journalId,
                 config.clock().millis());
-        pipeline.begin(checkpoint);
+        maintenance.begin(checkpoint);
         return checkpoint;
     }
 

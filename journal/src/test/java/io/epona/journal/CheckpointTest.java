@@ -190,7 +190,7 @@ class CheckpointTest {
     @Test
     void shouldSurviveAFullDiskDuringACheckpoint() throws Exception {
         try (TestJournal test = writeJournal(10)) {
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             byte[] former = disk.content(CheckpointFormat.FILE);
             disk.limitTo(0);
 

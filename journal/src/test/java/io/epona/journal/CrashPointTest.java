@@ -96,10 +96,10 @@ class CrashPointTest {
         ModelStore found = new ModelStore(true);
         try {
             SimulatedDisk after = disk.afterCrash(crash);
-            RecoveredJournal log =
+            RecoveredJournal recoveredJournal =
                     new JournalRecovery(after.copy(), TestJournal.config().build(), found).run();
-            log.file().close();
-            history.verify(log.endPosition(), confirmed, found.values);
+            recoveredJournal.file().close();
+            history.verify(recoveredJournal.endPosition(), confirmed, found.values);
             if (crashCount % CRASHES_PER_CONTINUATION == 0) {
                 goOn(after, crash);
             }

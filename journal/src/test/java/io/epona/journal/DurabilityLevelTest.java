@@ -14,7 +14,7 @@ class DurabilityLevelTest {
 
     private TestJournal open() throws Exception {
         TestJournal test = TestJournal.open(disk);
-        await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+        await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
         return test;
     }
 

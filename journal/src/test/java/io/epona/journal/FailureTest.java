@@ -20,7 +20,7 @@ class FailureTest {
     private TestJournal openWithOneDurableGroup() throws Exception {
         TestJournal journal = TestJournal.open(disk);
         // Wait until the spare segments are prepared, so that the injected error does not hit them.
-        await(() -> journal.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "spare segments");
+        await(() -> journal.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "spare segments");
         journal.appendGroup(100);
         journal.flushAndAwait();
         return journal;

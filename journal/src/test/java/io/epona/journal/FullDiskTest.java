@@ -19,7 +19,7 @@ class FullDiskTest {
         disk.limitTo((long) segments * SEGMENT_LENGTH + SEGMENT_LENGTH / 2);
         TestJournal test = TestJournal.open(disk);
         await(
-                () -> test.journal().pipeline().spareCount() == Math.min(DiskFullSegmentReserve.COUNT, segments - 1),
+                () -> test.journal().maintenance().spareCount() == Math.min(DiskFullSegmentReserve.COUNT, segments - 1),
                 "reserve");
         return test;
     }
@@ -45,7 +45,7 @@ class FullDiskTest {
             test.journal().dropBefore(2 * SEGMENT_LENGTH);
 
             await(
-                    () -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT,
+                    () -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT,
                     "spares from what was dropped");
             appendSegment(test);
             appendSegment(test);
@@ -83,7 +83,7 @@ class FullDiskTest {
     void shouldNotReportAFullDiskWhileAnotherSegmentFits() throws Exception {
         disk.limitTo(4L * SEGMENT_LENGTH + SEGMENT_LENGTH / 8);
         try (TestJournal test = TestJournal.open(disk)) {
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             assertFalse(test.journal().isFull());
         }
     }
@@ -96,7 +96,7 @@ class FullDiskTest {
         disk.limitTo(0);
         try (TestJournal test = TestJournal.open(disk)) {
             assertTrue(test.journal().isFull());
-            assertTrue(test.journal().pipeline().spareCount() >= 1);
+            assertTrue(test.journal().maintenance().spareCount() >= 1);
             appendSegment(test);
         }
     }

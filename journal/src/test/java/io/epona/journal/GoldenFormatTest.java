@@ -30,9 +30,9 @@ class GoldenFormatTest {
             test.appendGroup(40_000);
             test.appendGroup(40_000);
             test.flushAndAwait();
-            Await.await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            Await.await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             test.journal().dropBefore(SEGMENT_LENGTH);
-            Await.await(() -> test.journal().pipeline().recycledSpareCount() == 1, "spare");
+            Await.await(() -> test.journal().maintenance().recycledSpareCount() == 1, "spare");
             for (int segment = 2; segment <= 3; segment++) {
                 String next = SegmentHeader.fileName(segment * SEGMENT_LENGTH);
                 Await.await(() -> disk.list().contains(next), "next segment");

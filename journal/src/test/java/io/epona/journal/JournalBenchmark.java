@@ -85,7 +85,7 @@ public final class JournalBenchmark {
     private void single(boolean isHere) throws Exception {
         Thread waiter = Thread.currentThread();
         try (SegmentJournal journal = open(DurabilityLevel.FSYNC, 2, () -> LockSupport.unpark(waiter))) {
-            Await.await(() -> journal.pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "spare segments");
+            Await.await(() -> journal.maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "spare segments");
             Histogram histogram = new Histogram(3);
             for (int i = 0; i < SYNC_COUNT; i++) {
                 long startNs = System.nanoTime();

@@ -86,7 +86,7 @@ class LongRecordTest {
             journal.appendGroup(ROOM);
             journal.flushAndAwait();
             journal.journal().dropBefore(Long.MAX_VALUE);
-            await(() -> journal.journal().pipeline().recycledSpareCount() > 0, "a spare of the usual length");
+            await(() -> journal.journal().maintenance().recycledSpareCount() > 0, "a spare of the usual length");
         }
 
         assertTrue(disk.list().stream()
@@ -118,7 +118,7 @@ class LongRecordTest {
     @Test
     void shouldReportWhetherALargeRecordFits() throws Exception {
         try (TestJournal journal = TestJournal.open(disk)) {
-            await(() -> journal.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> journal.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             disk.limitTo(disk.usedSpace() + 5L * SEGMENT_LENGTH);
             assertTrue(journal.journal().hasRoomFor(ROOM));
             assertTrue(journal.journal().hasRoomFor(3 * SEGMENT_LENGTH));

@@ -195,6 +195,6 @@ final class ModelRun {
         if (journal.appendPosition() != before) {
             history.add(journal.appendPosition(), store.values);
         }
-        totals.recycled = Math.max(totals.recycled, journal.pipeline().spareCount());
+        totals.recycled = Math.max(totals.recycled, journal.maintenance().spareCount());
     }
 }

@@ -31,7 +31,7 @@ class NextJournalSegmentPreparerTest {
     private TestJournal open(DurabilityLevel level) throws Exception {
         TestJournal test =
                 TestJournal.open(disk, TestJournal.config().level(level).build());
-        await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+        await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
         return test;
     }
 
@@ -155,14 +155,14 @@ class NextJournalSegmentPreparerTest {
         SimulatedDisk left = powerLoss(0);
         killed.close();
 
-        RecoveredJournal log = new JournalRecovery(left, TestJournal.config().build(), view -> {}).run();
-        log.file().close();
+        RecoveredJournal journal = new JournalRecovery(left, TestJournal.config().build(), view -> {}).run();
+        journal.file().close();
 
-        assertTrue(log.isWholeFileLeft());
+        assertTrue(journal.isWholeFileLeft());
         assertFalse(left.list().contains(SECOND));
         assertFalse(left.list().stream().anyMatch(name -> name.endsWith(".set-aside")));
         try (TestJournal test = TestJournal.open(left)) {
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             await(() -> !left.list().contains(DiskFullSegmentReserve.PREPARED_FILE), "file filled again");
             assertEquals(killed.appended, test.recovered);
         }
@@ -175,7 +175,7 @@ class NextJournalSegmentPreparerTest {
         SimulatedDisk left = disk;
         for (int i = 0; i < 5; i++) {
             TestJournal test = TestJournal.open(left);
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             await(test.journal()::isFull, "full");
             SimulatedDisk killed = left.copy();
             killed.limitTo(room);
@@ -211,7 +211,7 @@ class NextJournalSegmentPreparerTest {
             }
             test.flushAndAwait();
             test.journal().dropBefore(2 * SEGMENT_LENGTH);
-            await(() -> test.journal().pipeline().recycledSpareCount() == 2, "recycled spares");
+            await(() -> test.journal().maintenance().recycledSpareCount() == 2, "recycled spares");
             test.appendGroup(60_000);
             test.flushAndAwait();
             await(() -> disk.list().contains(SegmentHeader.fileName(5 * SEGMENT_LENGTH)), "next segment");

@@ -162,11 +162,11 @@ class ReclaimTest {
         try (TestJournal test = TestJournal.open(disk, config)) {
             appendSegments(test, 5);
             test.flushAndAwait();
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             test.journal().dropBefore(4 * SEGMENT_LENGTH);
             await(() -> !exists(3 * SEGMENT_LENGTH), "drop");
-            await(() -> test.journal().pipeline().recycledSpareCount() == spareSegments, "recycled spares");
-            await(() -> test.journal().pipeline().spareCount() == expected, "spares");
+            await(() -> test.journal().maintenance().recycledSpareCount() == spareSegments, "recycled spares");
+            await(() -> test.journal().maintenance().spareCount() == expected, "spares");
         }
         assertEquals(
                 expected,
@@ -288,7 +288,7 @@ class ReclaimTest {
         try (TestJournal test = TestJournal.open(disk)) {
             appendSegments(test, 3);
             test.flushAndAwait();
-            await(() -> test.journal().pipeline().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
+            await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             if (isDirectoryChange) {
                 disk.failNextDirectoryChange(new IOException("Input/output error"));
             } else {

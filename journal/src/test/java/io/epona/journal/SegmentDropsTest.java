@@ -23,7 +23,7 @@ class SegmentDropsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SpareSegmentPool pool = new SpareSegmentPool(List.of());
-    private final JournalSegmentRecycler drops =
+    private final JournalSegmentRecycler recycler =
             new JournalSegmentRecycler(disk, SEGMENT_LENGTH, 1, pool, position -> {}, JournalThreading.THREADED);
 
     @BeforeEach
@@ -36,7 +36,7 @@ class SegmentDropsTest {
     private void drop(int index, long atNs) throws IOException {
         long base = (long) index * SEGMENT_LENGTH;
         disk.open(SegmentHeader.fileName(base)).close();
-        drops.add(new JournalSegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
+        recycler.add(new JournalSegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
     }
 
     private long segmentCount() {
@@ -47,25 +47,25 @@ class SegmentDropsTest {
 
     @Test
     void shouldKeepSegmentsThatMaySoonBeRecycled() {
-        assertTrue(drops.step(END, false) <= TimeUnit.SECONDS.toNanos(1));
+        assertTrue(recycler.step(END, false) <= TimeUnit.SECONDS.toNanos(1));
 
         assertEquals(1, pool.recycledCount());
         assertEquals(2, segmentCount());
-        drops.refill(END);
+        recycler.refill(END);
         assertEquals(2, segmentCount(), "there is a spare");
         assertTrue(pool.take().isRecycled());
-        drops.refill(END);
+        recycler.refill(END);
         assertEquals(1, segmentCount());
         assertEquals(1, pool.recycledCount());
     }
 
     @Test
     void shouldRefillTheReserveAndDeleteTheRestAtOnceWhenUrgent() {
-        drops.step(END, true);
+        recycler.step(END, true);
 
         assertEquals(0, segmentCount());
         assertEquals(DiskFullSegmentReserve.COUNT, pool.recycledCount());
-        assertFalse(drops.isWaiting());
+        assertFalse(recycler.isWaiting());
     }
 
     @Test
@@ -82,22 +82,22 @@ class SegmentDropsTest {
 
     @Test
     void shouldKeepPinnedSegmentsUntilTheyAreReleased() {
-        BooleanSupplier release = drops.pin();
+        BooleanSupplier release = recycler.pin();
 
-        assertEquals(DiskFullSegmentReserve.RETRY_NS, drops.step(END, false));
-        drops.refill(END);
+        assertEquals(DiskFullSegmentReserve.RETRY_NS, recycler.step(END, false));
+        recycler.refill(END);
 
         assertEquals(3, segmentCount());
         assertTrue(release.getAsBoolean());
-        drops.step(END, false);
+        recycler.step(END, false);
         assertEquals(2, segmentCount());
     }
 
     @Test
     void shouldBreakAPinWhenTheDiskIsFull() {
-        BooleanSupplier release = drops.pin();
+        BooleanSupplier release = recycler.pin();
 
-        drops.step(END, true);
+        recycler.step(END, true);
 
         assertEquals(0, segmentCount());
         assertFalse(release.getAsBoolean());
@@ -109,14 +109,14 @@ class SegmentDropsTest {
             drop(i, System.nanoTime());
         }
 
-        drops.step(END, false);
+        recycler.step(END, false);
 
         assertEquals(3, segmentCount());
     }
 
     @Test
     void shouldNotOverwriteSegmentsStillInUse() {
-        drops.refill(-1);
+        recycler.refill(-1);
 
         assertEquals(3, segmentCount());
         assertEquals(0, pool.count());

@@ -31,15 +31,15 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
                 .readCacheLength(256 * 1024);
     }
 
-    static TestJournal open(StorageDirectory disk) throws JournalOpenException {
-        return open(disk, config().build());
+    static TestJournal open(StorageDirectory directory) throws JournalOpenException {
+        return open(directory, config().build());
     }
 
-    static TestJournal open(StorageDirectory disk, JournalConfig config) throws JournalOpenException {
+    static TestJournal open(StorageDirectory directory, JournalConfig config) throws JournalOpenException {
         TestJournal test = new TestJournal();
         test.journal = SegmentJournal.open(
                 config,
-                disk,
+                directory,
                 () -> {},
                 view -> test.recovered.add(ExpectedRecord.of(view)),
                 test,
@@ -54,9 +54,9 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     }
 
     /** Returns what recovery finds on a disk, without starting a journal. */
-    static List<ExpectedRecord> recover(StorageDirectory disk) throws Exception {
+    static List<ExpectedRecord> recover(StorageDirectory directory) throws Exception {
         List<ExpectedRecord> found = new ArrayList<>();
-        new JournalRecovery(disk, config().build(), view -> found.add(ExpectedRecord.of(view)))
+        new JournalRecovery(directory, config().build(), view -> found.add(ExpectedRecord.of(view)))
                 .run()
                 .file()
                 .close();

@@ -51,9 +51,9 @@ final class ActivationSpecValidator {
     }
 
     /** Servers drop the properties that the spec has no setter for, so a typo would otherwise go unnoticed. */
-    static void checkDeclared(MdbMetadata bean, EponaActivationSpec spec) throws InvalidPropertyException {
+    static void checkDeclared(MdbMetadata metadata, EponaActivationSpec spec) throws InvalidPropertyException {
         List<String> known = names();
-        for (String name : bean.properties()) {
+        for (String name : metadata.properties()) {
             if (!known.contains(name)
                     && !IgnoredActivationProperties.isIgnored(name)
                     && !isSetIgnoringCase(spec, name)) {
@@ -61,13 +61,13 @@ final class ActivationSpecValidator {
                         + SpellingSuggestion.closest(name, known.stream()));
             }
         }
-        List<String> ignored = bean.properties().stream()
+        List<String> ignored = metadata.properties().stream()
                 .filter(IgnoredActivationProperties::isIgnored)
                 .toList();
         if (!ignored.isEmpty()) {
             LOG.warn(
                     "activation properties of another provider are ignored: bean={} properties={}",
-                    bean.name(),
+                    metadata.name(),
                     ignored);
         }
     }

@@ -50,7 +50,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
 
     private final MdbXaResourceFactory beanResources = new MdbXaResourceFactory();
     private final XaRecoveryConnections recovery = new XaRecoveryConnections(runtime);
-    private final MdbDeliveryFailureLog recoveryFaults = new MdbDeliveryFailureLog("any");
+    private final MdbDeliveryFailureLog recoveryFailures = new MdbDeliveryFailureLog("any");
 
     /** The pair by which the server identifies an activation. */
     private record ActivationKey(MessageEndpointFactory endpoints, ActivationSpec spec) {}
@@ -155,11 +155,11 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
             accounts.add(parametersOf(spec).withClientId(null));
         }
         List<XAResource> resources = new ArrayList<>();
-        for (ConnectionParameters account : accounts) {
+        for (ConnectionParameters connectionParameters : accounts) {
             try {
-                resources.add(recovery.resource(account));
+                resources.add(recovery.resource(connectionParameters));
             } catch (JMSRuntimeException e) {
-                recoveryFaults.report("recovery of in-doubt transactions is postponed", e);
+                recoveryFailures.report("recovery of in-doubt transactions is postponed", e);
             }
         }
         return resources.toArray(XAResource[]::new);

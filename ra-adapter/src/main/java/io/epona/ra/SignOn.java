@@ -13,8 +13,8 @@ record SignOn(String userName, String password, String clientId) implements Conn
     }
 
     ConnectionParameters applyTo(ConnectionParameters configured) {
-        ConnectionParameters account = new ConnectionParameters(null, userName, password).withDefaults(configured);
-        return clientId == null ? account : account.withClientId(clientId);
+        ConnectionParameters parameters = new ConnectionParameters(null, userName, password).withDefaults(configured);
+        return clientId == null ? parameters : parameters.withClientId(clientId);
     }
 
     @Override

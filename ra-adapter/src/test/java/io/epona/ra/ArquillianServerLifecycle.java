@@ -24,7 +24,7 @@ public final class ArquillianServerLifecycle {
             Pattern.compile("<network-listener(?=[^>]* protocol=\"admin-listener\")[^>]* port=\"(\\d+)\"");
 
     private Path configured;
-    private DemoOrderProcessingScenario shop;
+    private DemoOrderProcessingScenario scenario;
 
     void start(@Observes(precedence = 1) ManagerStarted event) throws IOException, InterruptedException {
         configured = Files.createTempFile("epona-server-", null);
@@ -39,14 +39,14 @@ public final class ArquillianServerLifecycle {
     private void start() throws IOException, InterruptedException {
         int port = FreePortFinder.find();
         int webPort = FreePortFinder.find();
-        shop = new DemoOrderProcessingScenario(settings(webPort));
-        shop.startBroker();
-        shop.prepare();
-        Path directory = shop.serverDirectory();
+        scenario = new DemoOrderProcessingScenario(settings(webPort));
+        scenario.startBroker();
+        scenario.prepare();
+        Path directory = scenario.serverDirectory();
         if (isWildFly()) {
             new WildFlyInstaller(directory).run(directory, System.getProperty(HOME));
         }
-        shop.startServer("-Djboss.management.http.port=" + port, "-Djboss.http.port=" + webPort);
+        scenario.startServer("-Djboss.management.http.port=" + port, "-Djboss.http.port=" + webPort);
         System.setProperty("epona.directory", directory.toString());
         System.setProperty("epona.administration", administration(directory.resolve(DOMAIN), port));
     }
@@ -86,8 +86,8 @@ public final class ArquillianServerLifecycle {
 
     private void end() throws IOException {
         Files.delete(configured);
-        if (shop != null) {
-            shop.close();
+        if (scenario != null) {
+            scenario.close();
         }
     }
 }

@@ -67,20 +67,20 @@ class CrashIT {
         boolean isFirst = step.equals("commit") || home.equals("epona.liberty");
         String where = "-Dcrash.directory=" + branches;
         StringWriter output = new StringWriter();
-        try (DemoOrderProcessingScenario shop = new DemoOrderProcessingScenario(settings(home, configuration))) {
-            shop.add(CrashArchives.adapter(directory));
-            shop.startBroker();
-            shop.prepare();
-            shop.startServer(where, "-Dcrash.in=" + step, "-Dcrash.first=" + isFirst);
-            shop.send();
-            assertTrue(shop.awaitServerEnd());
-            assertTrue(shop.inDoubt() > 0);
+        try (DemoOrderProcessingScenario scenario = new DemoOrderProcessingScenario(settings(home, configuration))) {
+            scenario.add(CrashArchives.adapter(directory));
+            scenario.startBroker();
+            scenario.prepare();
+            scenario.startServer(where, "-Dcrash.in=" + step, "-Dcrash.first=" + isFirst);
+            scenario.send();
+            assertTrue(scenario.awaitServerEnd());
+            assertTrue(scenario.inDoubt() > 0);
             assertTrue(count(branches) > 0);
 
-            shop.startServer(where);
-            shop.finish();
+            scenario.startServer(where);
+            scenario.finish();
 
-            assertTrue(shop.report(new PrintWriter(output)), output::toString);
+            assertTrue(scenario.report(new PrintWriter(output)), output::toString);
             assertEquals(0, count(branches));
         }
     }

@@ -70,8 +70,8 @@ class ExactlyOnceIT {
     }
 
     /** Whether the server has transactions in its log. */
-    private static boolean hasUnfinished(DemoOrderProcessingScenario shop) throws IOException {
-        Path log = shop.serverDirectory().resolve("data").resolve("tx-object-store");
+    private static boolean hasUnfinished(DemoOrderProcessingScenario scenario) throws IOException {
+        Path log = scenario.serverDirectory().resolve("data").resolve("tx-object-store");
         assertTrue(Files.isDirectory(log), log::toString);
         try (Stream<Path> files = Files.find(
                 log, 10, (file, kind) -> kind.isRegularFile() && file.toString().contains("AtomicAction"))) {
@@ -86,28 +86,28 @@ class ExactlyOnceIT {
     void shouldHaveOneRowAndOneAnswerForEachOrderWhateverIsKilled() throws Exception {
         StringWriter output = new StringWriter();
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        try (DemoOrderProcessingScenario shop =
+        try (DemoOrderProcessingScenario scenario =
                 new DemoOrderProcessingScenario(WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS))) {
-            shop.startBroker();
-            shop.prepare();
-            shop.startServer(FREQUENT_RECOVERY);
+            scenario.startBroker();
+            scenario.prepare();
+            scenario.startServer(FREQUENT_RECOVERY);
             try (JMSContext context =
-                    new EponaConnectionFactory(shop.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
+                    new EponaConnectionFactory(scenario.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
                 clock.scheduleAtFixedRate(() -> send(context), 0, 100, TimeUnit.MILLISECONDS);
                 for (int i = 0; i < KILLS; i++) {
-                    kill(shop::killServer, () -> shop.startServer(FREQUENT_RECOVERY));
-                    kill(shop::killBroker, shop::startBroker);
+                    kill(scenario::killServer, () -> scenario.startServer(FREQUENT_RECOVERY));
+                    kill(scenario::killBroker, scenario::startBroker);
                 }
             }
-            shop.finish();
+            scenario.finish();
 
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-            while (hasUnfinished(shop)) {
+            while (hasUnfinished(scenario)) {
                 assertTrue(System.nanoTime() < deadline, "server still has transactions in its log");
                 LockSupport.parkNanos(POLL_NS);
             }
 
-            boolean isClean = shop.report(new PrintWriter(output));
+            boolean isClean = scenario.report(new PrintWriter(output));
             System.out.print(output);
             assertTrue(isClean, output::toString);
         } finally {

@@ -111,13 +111,13 @@ class RedeploymentIT {
         ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
         port = FreePortFinder.find();
         StringWriter output = new StringWriter();
-        try (DemoOrderProcessingScenario shop = new DemoOrderProcessingScenario(settings)) {
-            shop.startBroker();
-            shop.prepare();
+        try (DemoOrderProcessingScenario scenario = new DemoOrderProcessingScenario(settings)) {
+            scenario.startBroker();
+            scenario.prepare();
             // Soft references would keep classes until memory is short.
-            shop.startServer("-Djboss.management.http.port=" + port, "-XX:SoftRefLRUPolicyMSPerMB=0");
-            shop.send();
-            shop.receive(ORDERS);
+            scenario.startServer("-Djboss.management.http.port=" + port, "-XX:SoftRefLRUPolicyMSPerMB=0");
+            scenario.send();
+            scenario.receive(ORDERS);
             administer(List.of(NO_SCANS, ROUND));
             ResourceUsage first = count();
 
@@ -131,8 +131,8 @@ class RedeploymentIT {
             String found = "first=" + first + " last=" + last;
             System.out.println(found);
             assertTrue(last.isWithinMarginOf(first), found);
-            shop.finish();
-            assertTrue(shop.report(new PrintWriter(output)), output::toString);
+            scenario.finish();
+            assertTrue(scenario.report(new PrintWriter(output)), output::toString);
         }
     }
 }

@@ -61,15 +61,15 @@ public final class EponaAutoConfiguration {
     @ConditionalOnMissingBean
     SpringBrokerConnectionSettings eponaEndpoint(EponaProperties properties, ObjectProvider<SslBundles> bundles) {
         String url = StringUtils.hasText(properties.url()) ? properties.url().strip() : EponaUri.DEFAULT;
-        SpringBrokerConnectionSettings endpoint =
+        SpringBrokerConnectionSettings settings =
                 new SpringBrokerConnectionSettings(url, properties.user(), properties.password());
         if (StringUtils.hasText(properties.ssl().bundle())) {
-            followBundle(bundles.getObject(), properties.ssl().bundle(), endpoint);
+            followBundle(bundles.getObject(), properties.ssl().bundle(), settings);
         }
-        return endpoint;
+        return settings;
     }
 
-    private static void followBundle(SslBundles bundles, String name, SpringBrokerConnectionSettings endpoint) {
+    private static void followBundle(SslBundles bundles, String name, SpringBrokerConnectionSettings settings) {
         SslBundle bundle;
         try {
             bundle = bundles.getBundle(name);
@@ -82,23 +82,23 @@ public final class EponaAutoConfiguration {
         if (bundle.getOptions().isSpecified()) {
             LOG.warn("ciphers and enabled protocols of the SSL bundle do not apply to Epona: bundle={}", name);
         }
-        endpoint.useSslContext(bundle.createSslContext());
-        bundles.addBundleUpdateHandler(name, updated -> endpoint.useSslContext(updated.createSslContext()));
+        settings.useSslContext(bundle.createSslContext());
+        bundles.addBundleUpdateHandler(name, updated -> settings.useSslContext(updated.createSslContext()));
     }
 
     /** Eager, so that a wrong password fails startup once, instead of each listener every few seconds. */
     @Bean
     @Lazy(false)
     SpringBrokerHealthMonitor eponaConnectionMonitor(
-            SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
-        SpringBrokerHealthMonitor monitor = new SpringBrokerHealthMonitor(endpoint);
+            SpringBrokerConnectionSettings settings, EponaProperties properties) {
+        SpringBrokerHealthMonitor monitor = new SpringBrokerHealthMonitor(settings);
         monitor.checkAtStartup(properties.failFast());
         return monitor;
     }
 
     @Bean
     @Lazy(false)
-    SpringShutdownWatchdog eponaShutdownWatchdog(ApplicationContext context, SpringBrokerConnectionSettings endpoint) {
-        return new SpringShutdownWatchdog(context, endpoint);
+    SpringShutdownWatchdog eponaShutdownWatchdog(ApplicationContext context, SpringBrokerConnectionSettings settings) {
+        return new SpringShutdownWatchdog(context, settings);
     }
 }

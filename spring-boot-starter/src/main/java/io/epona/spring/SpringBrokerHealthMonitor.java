@@ -34,9 +34,9 @@ final class SpringBrokerHealthMonitor implements AutoCloseable {
     /** @param details for the health endpoint */
     record State(boolean isConnected, Map<String, String> details) {}
 
-    SpringBrokerHealthMonitor(SpringBrokerConnectionSettings endpoint) {
-        factory = endpoint.monitorFactory();
-        address = endpoint.address();
+    SpringBrokerHealthMonitor(SpringBrokerConnectionSettings settings) {
+        factory = settings.monitorFactory();
+        address = settings.address();
     }
 
     /**

@@ -24,9 +24,9 @@ final class SpringConnectionFactoryConfiguration {
         @Bean("jmsConnectionFactory")
         @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", matchIfMissing = true)
         CachingConnectionFactory cachingJmsConnectionFactory(
-                SpringBrokerConnectionSettings endpoint, Environment environment) {
+                SpringBrokerConnectionSettings springBrokerConnectionSettings, Environment environment) {
             Binder binder = Binder.get(environment);
-            CachingConnectionFactory factory = new CachingConnectionFactory(endpoint.factory());
+            CachingConnectionFactory factory = new CachingConnectionFactory(springBrokerConnectionSettings.factory());
             factory.setCacheConsumers(
                     binder.bind("spring.jms.cache.consumers", Boolean.class).orElse(false));
             binder.bind("spring.jms.cache.producers", Boolean.class).ifBound(factory::setCacheProducers);
@@ -36,8 +36,8 @@ final class SpringConnectionFactoryConfiguration {
 
         @Bean("jmsConnectionFactory")
         @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", havingValue = false)
-        EponaConnectionFactory plainJmsConnectionFactory(SpringBrokerConnectionSettings endpoint) {
-            return endpoint.factory();
+        EponaConnectionFactory plainJmsConnectionFactory(SpringBrokerConnectionSettings springBrokerConnectionSettings) {
+            return springBrokerConnectionSettings.factory();
         }
     }
 
@@ -48,10 +48,10 @@ final class SpringConnectionFactoryConfiguration {
     static final class Pooled {
         @Bean(destroyMethod = "stop")
         JmsPoolConnectionFactory jmsConnectionFactory(
-                SpringBrokerConnectionSettings endpoint, EponaProperties properties) {
+                SpringBrokerConnectionSettings springBrokerConnectionSettings, EponaProperties properties) {
             EponaProperties.Pool settings = properties.pool();
             JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
-            pool.setConnectionFactory(endpoint.factory());
+            pool.setConnectionFactory(springBrokerConnectionSettings.factory());
             pool.setMaxConnections(settings.maxConnections());
             pool.setMaxSessionsPerConnection(settings.maxSessionsPerConnection());
             pool.setBlockIfSessionPoolIsFull(settings.blockIfFull());

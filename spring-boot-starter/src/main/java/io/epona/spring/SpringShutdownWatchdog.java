@@ -22,13 +22,13 @@ final class SpringShutdownWatchdog implements ApplicationListener<ContextClosedE
     private static final long PROBE_INTERVAL_MS = 500;
 
     private final ApplicationContext context;
-    private final SpringBrokerConnectionSettings endpoint;
+    private final SpringBrokerConnectionSettings settings;
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile boolean wasReached;
 
-    SpringShutdownWatchdog(ApplicationContext context, SpringBrokerConnectionSettings endpoint) {
+    SpringShutdownWatchdog(ApplicationContext context, SpringBrokerConnectionSettings settings) {
         this.context = context;
-        this.endpoint = endpoint;
+        this.settings = settings;
     }
 
     @Override
@@ -48,7 +48,7 @@ final class SpringShutdownWatchdog implements ApplicationListener<ContextClosedE
 
     /** On its own thread, because one attempt on a frozen broker takes several connect timeouts. */
     private void probe() {
-        ConnectionFactory factory = endpoint.monitorFactory();
+        ConnectionFactory factory = settings.monitorFactory();
         while (!awaitFinished(PROBE_INTERVAL_MS)) {
             if (isReachable(factory)) {
                 wasReached = true;
@@ -59,13 +59,13 @@ final class SpringShutdownWatchdog implements ApplicationListener<ContextClosedE
     private void watch() {
         do {
             wasReached = false;
-            if (awaitFinished(PROBE_INTERVAL_MS + endpoint.connectTimeoutMs())) {
+            if (awaitFinished(PROBE_INTERVAL_MS + settings.connectTimeoutMs())) {
                 return;
             }
         } while (wasReached);
-        LOG.warn("broker is unreachable during shutdown, closing all connections: url={}", endpoint.address());
+        LOG.warn("broker is unreachable during shutdown, closing all connections: url={}", settings.address());
         try {
-            endpoint.closeConnections();
+            settings.closeConnections();
         } catch (JMSException e) {
             LOG.warn("connection did not close cleanly, messages may be redelivered: cause={}", e.getMessage());
         }

@@ -17,18 +17,18 @@ final class SpringXaConfiguration {
     @Primary
     @Bean({"jmsConnectionFactory", "xaJmsConnectionFactory"})
     ConnectionFactory jmsConnectionFactory(
-            XAConnectionFactoryWrapper wrapper, SpringBrokerConnectionSettings endpoint, EponaProperties properties)
+            XAConnectionFactoryWrapper wrapper, SpringBrokerConnectionSettings settings, EponaProperties properties)
             throws Exception {
         if (properties.pool().enabled()) {
             throw new SpringConfigurationException(
                     "epona.pool does not apply to XA connections, which the transaction manager pools",
                     "Remove epona.pool.enabled and configure that pool, for example narayana.messaginghub.enabled=true.");
         }
-        return wrapper.wrapConnectionFactory(endpoint.xaFactory());
+        return wrapper.wrapConnectionFactory(settings.xaFactory());
     }
 
     @Bean
-    EponaConnectionFactory nonXaJmsConnectionFactory(SpringBrokerConnectionSettings endpoint) {
-        return endpoint.factory();
+    EponaConnectionFactory nonXaJmsConnectionFactory(SpringBrokerConnectionSettings settings) {
+        return settings.factory();
     }
 }

@@ -50,7 +50,7 @@ public final class NodeDataDirectories {
     private final Path journal;
     private final Path clusterDraft;
     private final Path journalDraft;
-    private final DurableFileOperations entries = new DurableFileOperations();
+    private final DurableFileOperations operations = new DurableFileOperations();
     private volatile NodeIdentityFile identity;
     private volatile NodeResyncReason reason;
 
@@ -180,7 +180,7 @@ public final class NodeDataDirectories {
 
     /** Makes the files this node's own, as they are. */
     public synchronized void claim() throws IOException {
-        entries.create(cluster);
+        operations.create(cluster);
         if (reason == NodeResyncReason.RESTORED) {
             Files.deleteIfExists(cluster.resolve(RESYNC));
             reason = null;
@@ -191,7 +191,7 @@ public final class NodeDataDirectories {
     }
 
     private void writeOwner() throws IOException {
-        entries.write(cluster.resolve(OWNER), Integer.toString(node));
+        operations.write(cluster.resolve(OWNER), Integer.toString(node));
     }
 
     /** Records the ids of the open journal and of its cluster, as far as they are new. */
@@ -218,7 +218,7 @@ public final class NodeDataDirectories {
             LOGGER.warn("node resyncs: reason={} cause={}", reason, cause.getMessage());
         }
         try {
-            entries.write(cluster.resolve(RESYNC), reason.name());
+            operations.write(cluster.resolve(RESYNC), reason.name());
         } catch (IOException e) {
             // The disk may be full. After a restart the node finds the same cause again.
             LOGGER.warn("resync cannot be recorded: cause={}", e.toString());
@@ -289,11 +289,11 @@ public final class NodeDataDirectories {
 
     /** The verified draft takes the place of both directories. */
     public synchronized void acceptDraft() throws IOException {
-        entries.syncAll(clusterDraft);
-        entries.syncAll(journalDraft);
-        entries.sync(cluster.getParent());
+        operations.syncAll(clusterDraft);
+        operations.syncAll(journalDraft);
+        operations.sync(cluster.getParent());
         String keep = reason == NodeResyncReason.DIVERGED ? DIVERGED + SystemEpochClock.INSTANCE.time() : "";
-        entries.write(clusterDraft.resolve(COMPLETE), keep);
+        operations.write(clusterDraft.resolve(COMPLETE), keep);
         replace();
         reason = null;
         claim();
@@ -301,14 +301,14 @@ public final class NodeDataDirectories {
 
     /** The draft's journal takes the place of the node's; its Raft log stays. */
     public synchronized void acceptJournal() throws IOException {
-        entries.syncAll(journalDraft);
+        operations.syncAll(journalDraft);
         delete(journal);
-        entries.rename(journalDraft, journal);
+        operations.rename(journalDraft, journal);
         deleteDraft();
         if (isMember()) {
             claim();
             Files.deleteIfExists(cluster.resolve(RESYNC));
-            entries.sync(cluster);
+            operations.sync(cluster);
             reason = null;
         }
     }
@@ -317,10 +317,10 @@ public final class NodeDataDirectories {
         String keep = Files.readString(clusterDraft.resolve(COMPLETE));
         if (Files.exists(journalDraft)) {
             remove(journal, keep);
-            entries.rename(journalDraft, journal);
+            operations.rename(journalDraft, journal);
         }
         remove(cluster, keep);
-        entries.rename(clusterDraft, cluster);
+        operations.rename(clusterDraft, cluster);
         Files.delete(cluster.resolve(COMPLETE));
     }
 
@@ -329,8 +329,8 @@ public final class NodeDataDirectories {
             delete(directory);
         } else if (Files.exists(directory)) {
             Path kept = cluster.resolveSibling(keep);
-            entries.create(kept);
-            entries.rename(directory, kept.resolve(directory.getFileName()));
+            operations.create(kept);
+            operations.rename(directory, kept.resolve(directory.getFileName()));
         }
     }
 

@@ -114,10 +114,10 @@ public final class PeerHealthMonitor implements AutoCloseable {
         health = disk.measure(commonSettings.get(), node.checkFiles());
         alarm = directory.alarm();
         Optional<ClusterMembershipRunner> current = node.membership();
-        LastCommittedJournalBatch head =
+        LastCommittedJournalBatch lastCommitted =
                 current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
         List<NodeStatusReport> reports =
-                peers.poll(new NodeStatusReport.Query(head.batchId().term(), disk.isSuspended()));
+                peers.poll(new NodeStatusReport.Query(lastCommitted.batchId().term(), disk.isSuspended()));
         NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
         ClusterView view = node.view().orElseThrow();
         warnings.run(view, own, reports, peers.missing());
@@ -132,8 +132,8 @@ public final class PeerHealthMonitor implements AutoCloseable {
             membership.stepDown();
         }
         disk.run(membership, own, reports, view);
-        checks.run(membership, head, reports, view);
-        directory.remember(head.clusterId());
+        checks.run(membership, lastCommitted, reports, view);
+        directory.remember(lastCommitted.clusterId());
     }
 
     @Override

@@ -47,10 +47,10 @@ final class ReplicaConsistencyChecker {
         stallNs = TimeUnit.MILLISECONDS.toNanos(stallMs) + settings.node() * TURN_NS;
     }
 
-    /** @param head as it was when the reports were asked for */
+    /** @param lastCommitted as it was when the reports were asked for */
     void run(
             ClusterMembershipRunner membership,
-            LastCommittedJournalBatch head,
+            LastCommittedJournalBatch lastCommitted,
             List<NodeStatusReport> reports,
             ClusterView view) {
         Optional<RaftStatus> status = membership.status();
@@ -58,7 +58,7 @@ final class ReplicaConsistencyChecker {
             ClusterJoinCoordinator.foreignMembers(settings, directory, reports);
             if (status.isPresent()) {
                 watchRaftThread(membership, status.get());
-                ClusterMembershipRunner.requireCommitted(head, reports);
+                ClusterMembershipRunner.requireCommitted(lastCommitted, reports);
                 requireReachableLog(status.get(), reports);
                 repairLatentDamage(membership, view);
             }
@@ -109,7 +109,7 @@ final class ReplicaConsistencyChecker {
 
     private void repairLatentDamage(ClusterMembershipRunner membership, ClusterView view) {
         long nowNs = System.nanoTime();
-        Optional<NodeResyncRequiredException> damage = membership.scrub().damage();
+        Optional<NodeResyncRequiredException> damage = membership.scanner().damage();
         if (damage.isEmpty() || !view.canStop(view.node())) {
             sparedSinceNs = nowNs;
         } else if (nowNs - sparedSinceNs > view.node() * TURN_NS) {

@@ -38,14 +38,14 @@ public final class RaftVoteFile {
     /** Keeps the node from voting in this term and earlier ones. Creates the file if need be, and returns when it is durable. */
     public static void raise(Path directory, long term) throws IOException {
         Path agreement = RaftLogStartupRepair.agreement(directory);
-        DurableFileOperations entries = new DurableFileOperations();
+        DurableFileOperations operations = new DurableFileOperations();
         if (!Files.exists(agreement.resolve(NodeStateFile.FILENAME))) {
             // Aeron would create it in place and not sync the directory: a power loss could take the first vote.
             Path draft = Files.createDirectories(directory.resolve("vote.tmp"));
             Files.deleteIfExists(draft.resolve(NodeStateFile.FILENAME));
             new NodeStateFile(draft.toFile(), true, 1).close();
-            entries.create(agreement);
-            entries.replace(draft.resolve(NodeStateFile.FILENAME), agreement.resolve(NodeStateFile.FILENAME));
+            operations.create(agreement);
+            operations.replace(draft.resolve(NodeStateFile.FILENAME), agreement.resolve(NodeStateFile.FILENAME));
             Files.delete(draft);
         }
         try (NodeStateFile file = new NodeStateFile(agreement.toFile(), false, 1)) {

@@ -47,16 +47,16 @@ public final class ClusterMembershipRunner implements AutoCloseable {
 
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
-    private final ClusterSocketFactory network;
+    private final ClusterSocketFactory sockets;
     private final PeerStatusPoller peers;
     private final AeronErrorLogger errors;
     private final ClusterNodeCounters counters;
     private final Agreement.Member member;
     private final Runnable onElected;
-    private final ReplicaCorruptionScanner scrub;
+    private final ReplicaCorruptionScanner scanner;
     private final Thread thread = new Thread(this::run, "epona-agreement");
     private final ChangedConditionLogger obstacle = new ChangedConditionLogger();
-    private RaftSnapshotPolicy upkeep;
+    private RaftSnapshotPolicy snapshotPolicy;
     private long leadingTerm = AeronNodeLifecycle.NOT_LEADER;
     private long syncedLogPosition;
     private boolean hasStarted;
@@ -77,7 +77,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     public ClusterMembershipRunner(
             NodeSettings settings,
             NodeDataDirectories directory,
-            ClusterSocketFactory network,
+            ClusterSocketFactory sockets,
             PeerStatusPoller peers,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
@@ -86,7 +86,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
             Runnable onElected) {
         this.settings = settings;
         this.directory = directory;
-        this.network = network;
+        this.sockets = sockets;
         this.peers = peers;
         this.errors = errors;
         this.counters = counters;
@@ -94,7 +94,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         this.logPosition = logPosition;
         this.onElected = onElected;
         syncedLogPosition = logPosition;
-        scrub = new ReplicaCorruptionScanner(settings, directory, this::status, member.scrubRate());
+        scanner = new ReplicaCorruptionScanner(settings, directory, this::status, member.scrubRate());
     }
 
     public void start() {
@@ -105,8 +105,8 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         return member;
     }
 
-    public ReplicaCorruptionScanner scrub() {
-        return scrub;
+    public ReplicaCorruptionScanner scanner() {
+        return scanner;
     }
 
     /** How far the journal reaches in the Raft log. */
@@ -212,7 +212,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         Throwable fault = null;
         try {
             directory.remember(member.head().clusterId());
-            scrub.start();
+            scanner.start();
             while (!isStopping()) {
                 runAeron();
             }
@@ -222,7 +222,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         } catch (Throwable e) {
             fault = e;
         }
-        scrub.close();
+        scanner.close();
         if (fault != null) {
             member.onFailed(fault);
         } else if (!isClosing) {
@@ -259,12 +259,12 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private boolean startAeron() throws IOException {
-        LastCommittedJournalBatch head = member.head();
+        LastCommittedJournalBatch lastCommitted = member.head();
         requireCommitted(
-                head, peers.poll(new NodeStatusReport.Query(head.batchId().term(), false)));
+                lastCommitted, peers.poll(new NodeStatusReport.Query(lastCommitted.batchId().term(), false)));
         try {
             RaftLogStartupRepair.Recovered log =
-                    new RaftLogStartupRepair(settings.directory()).recover(head.batchId(), logPosition);
+                    new RaftLogStartupRepair(settings.directory()).recover(lastCommitted.batchId(), logPosition);
             if (!hasStarted && log.mtu() != 0 && settings.configuredMtu() != 0 && log.mtu() != settings.mtu()) {
                 LOGGER.warn(
                         "Raft log keeps the MTU that it was created with: mtu={} cluster.mtu={}",
@@ -272,9 +272,9 @@ public final class ClusterMembershipRunner implements AutoCloseable {
                         settings.mtu());
             }
             lastLog = log.extent();
-            upkeep = new RaftSnapshotPolicy(settings.logLength(), settings.logFileLength(), log.snapshots());
+            snapshotPolicy = new RaftSnapshotPolicy(settings.logLength(), settings.logFileLength(), log.snapshots());
             AeronNodeLifecycle next =
-                    new AeronNodeLifecycle(settings, network, errors, counters, peers::answersProbes, log, this::wake);
+                    new AeronNodeLifecycle(settings, sockets, errors, counters, peers::answersProbes, log, this::wake);
             next.start();
             node = next;
             hasStarted = true;
@@ -297,15 +297,15 @@ public final class ClusterMembershipRunner implements AutoCloseable {
      * @param reports in response to a query for the term of this head
      * @throws NodeResyncRequiredException if it has not
      */
-    public static void requireCommitted(LastCommittedJournalBatch head, List<NodeStatusReport> reports) {
+    public static void requireCommitted(LastCommittedJournalBatch lastCommitted, List<NodeStatusReport> reports) {
         Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports)
                 .filter(found ->
-                        found.clusterId() == head.clusterId() || found.clusterId() == 0 || head.clusterId() == 0);
-        if (leader.isPresent() && leader.get().details().termEnd() < head.logPosition()) {
+                        found.clusterId() == lastCommitted.clusterId() || found.clusterId() == 0 || lastCommitted.clusterId() == 0);
+        if (leader.isPresent() && leader.get().details().termEnd() < lastCommitted.logPosition()) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,
-                    "journal has committed batches that the leader lacks: lastBatch=" + head.batchId() + " logPosition="
-                            + head.logPosition() + " leader=" + leader.get().node() + " termEndsThereAt="
+                    "journal has committed batches that the leader lacks: lastBatch=" + lastCommitted.batchId() + " logPosition="
+                            + lastCommitted.logPosition() + " leader=" + leader.get().node() + " termEndsThereAt="
                             + leader.get().details().termEnd());
         }
     }
@@ -363,7 +363,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         member.onBatch(batch.place(), new UnsafeBuffer(batch.bytes()), 0, batch.bytes().length, batch.logPosition());
         // After a restart of Aeron the log is replayed from a snapshot.
         logPosition = Math.max(logPosition, batch.logPosition());
-        if (leadingTerm != AeronNodeLifecycle.NOT_LEADER && upkeep.takeDue(logPosition)) {
+        if (leadingTerm != AeronNodeLifecycle.NOT_LEADER && snapshotPolicy.takeDue(logPosition)) {
             current.takeSnapshot();
         }
     }
@@ -372,13 +372,13 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         // First, since the sync that onSnapshot asks for takes a while.
         syncedLogPosition = Math.max(syncedLogPosition, member.syncedLogPosition());
         member.onSnapshot(snapshot);
-        upkeep.onSnapshot(snapshot);
+        snapshotPolicy.onSnapshot(snapshot);
         logPosition = Math.max(logPosition, snapshot);
         boolean isNeeded = peers.latest().stream()
                         .anyMatch(peer ->
                                 peer.role() != Role.DISK_FULL && !peer.role().isHealthy())
                 && directory.usableSpace() > settings.logLength() + 2 * settings.diskReserve();
-        long unneeded = upkeep.unneededBefore(snapshot, syncedLogPosition, isNeeded);
+        long unneeded = snapshotPolicy.unneededBefore(snapshot, syncedLogPosition, isNeeded);
         if (unneeded >= 0) {
             current.purgeBefore(unneeded);
         }

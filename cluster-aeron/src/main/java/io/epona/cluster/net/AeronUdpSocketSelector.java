@@ -48,7 +48,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final Map<String, Outbound> outbound = new HashMap<>();
 
     /** Null without TLS. */
-    private final ClusterDatagramCipher protection;
+    private final ClusterDatagramCipher cipher;
 
     private int nextPort;
     private volatile boolean isWoken;
@@ -61,14 +61,14 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     /**
      * Opens the selector.
      *
-     * @param protection null for none
+     * @param cipher null for none
      * @param memberAt the number of the member with a {@code HOST:PORT}, or {@link ClusterDatagramCipher#ANY_RECEIVER}
      */
     public AeronUdpSocketSelector(
-            ClusterUdpSourcePorts sourcePorts, ClusterDatagramCipher protection, ToIntFunction<String> memberAt)
+            ClusterUdpSourcePorts sourcePorts, ClusterDatagramCipher cipher, ToIntFunction<String> memberAt)
             throws IOException {
         this.sourcePorts = sourcePorts;
-        this.protection = protection;
+        this.cipher = cipher;
         this.memberAt = memberAt;
     }
 
@@ -154,11 +154,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     }
 
     private ByteBuffer seal(ByteBuffer plain, int receiver) {
-        return protection == null ? plain : protection.seal(plain, receiver);
+        return cipher == null ? plain : cipher.seal(plain, receiver);
     }
 
     private int open(UnsafeBuffer datagram, int length) {
-        return protection == null ? length : protection.open(datagram, length);
+        return cipher == null ? length : cipher.open(datagram, length);
     }
 
     @Override

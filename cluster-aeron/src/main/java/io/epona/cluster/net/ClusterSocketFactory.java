@@ -21,12 +21,12 @@ public final class ClusterSocketFactory {
     private static final int HANDSHAKE_TIMEOUT_MS = 3_000;
 
     private final NodeSettings settings;
-    private final MemberDnsCache addresses = new MemberDnsCache();
+    private final MemberDnsCache dnsCache = new MemberDnsCache();
 
     /** Both null without certificates. */
     private final InterNodeTls tls;
 
-    private final ClusterDatagramCipher protection;
+    private final ClusterDatagramCipher cipher;
 
     /** @throws IllegalArgumentException if a certificate file cannot be used */
     public ClusterSocketFactory(NodeSettings settings) {
@@ -44,7 +44,7 @@ public final class ClusterSocketFactory {
         } catch (TlsException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        protection = files == null ? null : new ClusterDatagramCipher(settings.node(), isTlsRequired());
+        cipher = files == null ? null : new ClusterDatagramCipher(settings.node(), isTlsRequired());
     }
 
     /** See {@link InterNodeTls#reloadError}. */
@@ -57,7 +57,7 @@ public final class ClusterSocketFactory {
     }
 
     public Optional<ClusterDatagramCipher> protection() {
-        return Optional.ofNullable(protection);
+        return Optional.ofNullable(cipher);
     }
 
     /** The length of the datagram that carries such a frame. */
@@ -65,13 +65,13 @@ public final class ClusterSocketFactory {
         return frameLength + (tls == null ? 0 : ClusterDatagramCipher.OVERHEAD);
     }
 
-    public MemberDnsCache addresses() {
-        return addresses;
+    public MemberDnsCache dnsCache() {
+        return dnsCache;
     }
 
     public AeronUdpSocketSelector openSockets() throws IOException {
         return new AeronUdpSocketSelector(
-                ClusterUdpSourcePorts.parse(settings.sourcePorts()), protection, this::memberAt);
+                ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt);
     }
 
     private int memberAt(String endpoint) {
@@ -83,7 +83,7 @@ public final class ClusterSocketFactory {
 
     /** Connects to a member's TCP port; the result is an {@code SSLSocket} if the member is authenticated. */
     public Socket connect(MemberEndpoints member) throws IOException {
-        InetAddress address = addresses.refresh(member.host());
+        InetAddress address = dnsCache.refresh(member.host());
         Socket socket = connect(address, member.port());
         if (tls == null) {
             return socket;

@@ -58,9 +58,9 @@ public final class PeerConnection implements PeerClockPoller.Connection {
 
     /** The effects versions that a node advertises to anybody; empty if it does not respond. */
     public static Optional<NodeFormatVersions> format(MemberEndpoints member) {
-        try (PeerConnection call =
+        try (PeerConnection connection =
                 new PeerConnection(ClusterSocketFactory.connect(InetAddress.getByName(member.host()), member.port()))) {
-            return Optional.of(NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT)));
+            return Optional.of(NodeFormatVersions.read(connection.request(PeerRequestServer.ASK_FORMAT)));
         } catch (IOException e) {
             LOGGER.debug("node does not answer: member={} cause={}", member.text(), e.getMessage());
             return Optional.empty();

@@ -67,7 +67,7 @@ public final class PeerRequestServer implements AutoCloseable {
     private static final long STALL_LIMIT_S = 60;
 
     private final ServerSocket server;
-    private final ClusterSocketFactory network;
+    private final ClusterSocketFactory sockets;
     private final Node node;
     private final ChangedConditionLogger stranger = new ChangedConditionLogger();
     private final Set<Socket> callers = ConcurrentHashMap.newKeySet();
@@ -84,18 +84,18 @@ public final class PeerRequestServer implements AutoCloseable {
         long timeMs();
     }
 
-    private PeerRequestServer(ServerSocket server, ClusterSocketFactory network, Node node) {
+    private PeerRequestServer(ServerSocket server, ClusterSocketFactory sockets, Node node) {
         this.server = server;
-        this.network = network;
+        this.sockets = sockets;
         this.node = node;
     }
 
     /** Listens for others. */
-    public static PeerRequestServer open(MemberEndpoints own, ClusterSocketFactory network, Node node)
+    public static PeerRequestServer open(MemberEndpoints own, ClusterSocketFactory sockets, Node node)
             throws IOException {
         InetAddress host;
         try {
-            host = network.addresses().refresh(own.host());
+            host = sockets.dnsCache().refresh(own.host());
         } catch (UnknownHostException e) {
             throw new IOException("host name of this node is not known: member=" + own.text(), e);
         }
@@ -110,9 +110,9 @@ public final class PeerRequestServer implements AutoCloseable {
                             + own.port() + " cause=" + e.getMessage(),
                     e);
         }
-        PeerRequestServer port = new PeerRequestServer(server, network, node);
-        ClusterNodeThreads.daemon("epona-node-port", port::accept).start();
-        return port;
+        PeerRequestServer peerRequestServer = new PeerRequestServer(server, sockets, node);
+        ClusterNodeThreads.daemon("epona-node-port", peerRequestServer::accept).start();
+        return peerRequestServer;
     }
 
     private void accept() {
@@ -139,7 +139,7 @@ public final class PeerRequestServer implements AutoCloseable {
             caller.setTcpNoDelay(true);
             int first = caller.getInputStream().read();
             if (first == InterNodeTls.HANDSHAKE) {
-                Socket secure = network.secure(caller);
+                Socket secure = sockets.secure(caller);
                 serve(caller, secure, secure.getInputStream());
             } else if (first >= 0) {
                 PushbackInputStream in = new PushbackInputStream(caller.getInputStream());
@@ -172,7 +172,7 @@ public final class PeerRequestServer implements AutoCloseable {
             }
             request = in.readUnsignedByte();
             // epona cluster status --data has no certificate, and learns nothing but the effects versions.
-            if (network.isTlsRequired() && !isAuthenticated && request != ASK_FORMAT) {
+            if (sockets.isTlsRequired() && !isAuthenticated && request != ASK_FORMAT) {
                 throw new ProtocolException("it does not speak TLS, which this node requires");
             }
             switch (request) {
@@ -201,9 +201,9 @@ public final class PeerRequestServer implements AutoCloseable {
             throws IOException {
         node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
         if (isAuthenticated) {
-            ClusterDatagramCipher protection = network.protection().orElseThrow();
-            protection.readKey(in);
-            protection.writeKey(out);
+            ClusterDatagramCipher cipher = sockets.protection().orElseThrow();
+            cipher.readKey(in);
+            cipher.writeKey(out);
         }
     }
 

@@ -32,7 +32,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerStatusPoller.class);
 
     private final NodeSettings settings;
-    private final ClusterSocketFactory network;
+    private final ClusterSocketFactory sockets;
     private final List<Peer> peers = new ArrayList<>();
     private final ExecutorService callers =
             Executors.newCachedThreadPool(work -> ClusterNodeThreads.daemon("epona-peer", work));
@@ -49,7 +49,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final class Peer {
         private final MemberEndpoints member;
         private final ChangedConditionLogger rejection = new ChangedConditionLogger();
-        private PeerConnection call;
+        private PeerConnection connection;
 
         /** True until it is known otherwise, so that a member that never responds does not count as connected. */
         private volatile boolean answersProbes = true;
@@ -61,17 +61,17 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
 
         Optional<NodeStatusReport> ask(NodeStatusReport.Query query) {
-            boolean wasConnected = call != null;
+            boolean wasConnected = connection != null;
             try {
                 if (!wasConnected) {
                     reconnect();
                 }
-                boolean isEncrypted = call.isEncrypted();
-                Optional<NodeStatusReport> current = call.report(query, network.protection());
+                boolean isEncrypted = connection.isEncrypted();
+                Optional<NodeStatusReport> current = connection.report(query, sockets.protection());
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
-                answersProbes = call.hasReplication();
+                answersProbes = connection.hasReplication();
                 contact = new Contact(
                         current.isPresent() ? current.get() : askEarlierRelease(),
                         true,
@@ -93,15 +93,15 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
 
         private void reconnect() throws IOException {
-            call = connect(member);
-            if (!call.requestReplication()) {
+            connection = connect(member);
+            if (!connection.requestReplication()) {
                 disconnect();
-                call = connect(member);
+                connection = connect(member);
             }
         }
 
         private NodeStatusReport askEarlierRelease() throws IOException {
-            if (call.isEncrypted()) {
+            if (connection.isEncrypted()) {
                 throw new SSLException("it has rejected this node's certificate");
             }
             disconnect();
@@ -117,16 +117,16 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
 
         void disconnect() {
-            if (call != null) {
-                call.close();
-                call = null;
+            if (connection != null) {
+                connection.close();
+                connection = null;
             }
         }
     }
 
-    public PeerStatusPoller(NodeSettings settings, ClusterSocketFactory network) {
+    public PeerStatusPoller(NodeSettings settings, ClusterSocketFactory sockets) {
         this.settings = settings;
-        this.network = network;
+        this.sockets = sockets;
         for (int node = 0; node < settings.members().size(); node++) {
             if (node != settings.node()) {
                 peers.add(new Peer(settings.members().get(node)));
@@ -144,8 +144,8 @@ public final class PeerStatusPoller implements AutoCloseable {
                 .toList();
         latest = calls.stream().flatMap(call -> call.join().stream()).toList();
         // The log is sent to all followers alike, so one that cannot decrypt it keeps it unencrypted.
-        network.protection()
-                .ifPresent(protection -> protection.setSealing(
+        sockets.protection()
+                .ifPresent(cipher -> cipher.setSealing(
                         peers.stream().allMatch(peer -> peer.contact.report() == null || peer.contact.isEncrypted())));
         return latest;
     }
@@ -172,7 +172,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     /** A connection of the caller's own. */
     public PeerConnection connect(MemberEndpoints member) throws IOException {
-        return new PeerConnection(network.connect(member));
+        return new PeerConnection(sockets.connect(member));
     }
 
     /** Whether a member runs a release that echoes full-size probes, as far as is known. */
@@ -187,10 +187,10 @@ public final class PeerStatusPoller implements AutoCloseable {
      */
     public List<ClusterView.Member> members(NodeStatusReport own) {
         boolean isSealing =
-                network.protection().map(ClusterDatagramCipher::isSealing).orElse(false);
+                sockets.protection().map(ClusterDatagramCipher::isSealing).orElse(false);
         List<Contact> contacts =
                 new ArrayList<>(peers.stream().map(peer -> peer.contact).toList());
-        contacts.add(settings.node(), new Contact(own, true, network.isTlsRequired(), System.nanoTime()));
+        contacts.add(settings.node(), new Contact(own, true, sockets.isTlsRequired(), System.nanoTime()));
         Optional<Contact> leader = contacts.stream()
                 .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
                 .max(Comparator.comparing(contact -> contact.report().state().term()));

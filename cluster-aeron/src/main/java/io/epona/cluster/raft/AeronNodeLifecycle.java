@@ -44,7 +44,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final NodeSettings settings;
-    private final ClusterSocketFactory network;
+    private final ClusterSocketFactory clusterSocketFactory;
     private final AeronErrorLogger errors;
     private final ClusterNodeCounters counters;
     private final IntPredicate answersProbes;
@@ -75,7 +75,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
     public AeronNodeLifecycle(
             NodeSettings settings,
-            ClusterSocketFactory network,
+            ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
             IntPredicate answersProbes,
@@ -83,20 +83,20 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             Runnable onChange)
             throws IOException {
         this.settings = settings;
-        this.network = network;
+        this.clusterSocketFactory = clusterSocketFactory;
         this.errors = errors;
         this.counters = counters;
         this.answersProbes = answersProbes;
         this.onChange = onChange;
         events = new RaftCommittedEventQueue(onChange);
-        sockets = network.openSockets();
+        sockets = clusterSocketFactory.openSockets();
         loop = new AeronAgentLoop(sockets);
         agents = new AeronAgentLauncher(settings, loop, errors);
         proposals = new PendingRaftProposals(loop);
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());
         int mtu = log.mtu() == 0 ? settings.mtu() : log.mtu();
-        datagramLength = network.datagramLength(mtu);
+        datagramLength = clusterSocketFactory.datagramLength(mtu);
     }
 
     /** Blocks until the agents are launched. */
@@ -131,7 +131,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     private void launch() throws IOException {
-        MediaDriver.Context driver = sockets.install(new MediaDriver.Context()).nameResolver(network.addresses());
+        MediaDriver.Context driver = sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         agents.launch(driver, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());

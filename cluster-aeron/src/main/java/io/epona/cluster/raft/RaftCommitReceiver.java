@@ -30,8 +30,8 @@ final class RaftCommitReceiver implements ClusteredService {
     private final RaftCommittedEventQueue events;
     private final Consumer<Place> onCommitted;
     private final Consumer<Throwable> onFault;
-    private final ReplicationBatchAssembler order = new ReplicationBatchAssembler();
-    private final RaftProposalFragment frame = new RaftProposalFragment();
+    private final ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
+    private final RaftProposalFragment fragment = new RaftProposalFragment();
     private Cluster cluster;
     private boolean isFaulty;
 
@@ -62,7 +62,7 @@ final class RaftCommitReceiver implements ClusteredService {
     public void onStart(Cluster startedCluster, Image snapshot) {
         cluster = startedCluster;
         if (snapshot != null) {
-            order.restore(read(snapshot, cluster.idleStrategy()));
+            assembler.restore(read(snapshot, cluster.idleStrategy()));
         }
     }
 
@@ -88,18 +88,18 @@ final class RaftCommitReceiver implements ClusteredService {
     public void onSessionMessage(
             ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
         guard(() -> {
-            frame.wrap(buffer, offset, length);
-            if (order.accept(
-                    frame.place(),
-                    frame.part(),
-                    frame.isLast(),
+            fragment.wrap(buffer, offset, length);
+            if (assembler.accept(
+                    fragment.place(),
+                    fragment.part(),
+                    fragment.isLast(),
                     buffer,
-                    frame.contentOffset(),
-                    frame.contentLength())) {
-                byte[] batch = new byte[order.batchLength()];
-                order.batch().getBytes(0, batch);
-                onCommitted.accept(frame.place());
-                events.add(new RaftCommittedEventQueue.Batch(frame.place(), batch, header.position()));
+                    fragment.contentOffset(),
+                    fragment.contentLength())) {
+                byte[] batch = new byte[assembler.batchLength()];
+                assembler.batch().getBytes(0, batch);
+                onCommitted.accept(fragment.place());
+                events.add(new RaftCommittedEventQueue.Batch(fragment.place(), batch, header.position()));
             }
         });
     }
@@ -115,14 +115,14 @@ final class RaftCommitReceiver implements ClusteredService {
             TimeUnit timeUnit,
             int appVersion) {
         guard(() -> {
-            order.onTerm(term);
+            assembler.onTerm(term);
             events.add(new RaftCommittedEventQueue.Term(term));
         });
     }
 
     @Override
     public void onTakeSnapshot(ExclusivePublication snapshot) {
-        UnsafeBuffer state = new UnsafeBuffer(order.save());
+        UnsafeBuffer state = new UnsafeBuffer(assembler.save());
         int offset = 0;
         while (offset < state.capacity()) {
             int length = Math.min(SNAPSHOT_CHUNK, state.capacity() - offset);

@@ -48,10 +48,10 @@ public final class BrokerBuilder {
     private Path users;
     private Path rights;
     private Boolean isAnonymousAllowed;
-    private BrokerCoreSettings.XaSettings transactions = BrokerCoreSettings.XaSettings.DEFAULT;
+    private BrokerCoreSettings.XaSettings xa = BrokerCoreSettings.XaSettings.DEFAULT;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
-    private LeaderFollowerStateMachine replica;
+    private LeaderFollowerStateMachine stateMachine;
     private FollowerAccessControl nodeUsers;
     private ReloadingSslContext nodeTls;
 
@@ -82,15 +82,15 @@ public final class BrokerBuilder {
     }
 
     /** Requires TLS on the broker's port. */
-    public BrokerBuilder tls(ServerTls settings) {
-        tls = settings;
+    public BrokerBuilder tls(ServerTls serverTls) {
+        tls = serverTls;
         return this;
     }
 
     /** Listens for TLS on an additional port; 0 selects a free port. The main port stays unencrypted. */
-    public BrokerBuilder tls(ServerTls settings, int portNumber) {
+    public BrokerBuilder tls(ServerTls serverTls, int portNumber) {
         tlsPort = portNumber;
-        return tls(settings);
+        return tls(serverTls);
     }
 
     /** Disables TCP, so that only clients in this JVM can connect. */
@@ -123,7 +123,7 @@ public final class BrokerBuilder {
         if (isInMemory == (directory != null)) {
             throw invalid("choose either a data directory or inMemory: dataDirectory=" + directory);
         }
-        if (isInMemory && replica != null) {
+        if (isInMemory && stateMachine != null) {
             throw invalid("a node of a cluster needs a data directory");
         }
         for (int each : tlsPort == null ? new int[] {port} : new int[] {port, tlsPort}) {
@@ -134,9 +134,9 @@ public final class BrokerBuilder {
         if (resumeGraceMs < 0) {
             throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
         }
-        if (transactions.timeoutMs() <= 0 || transactions.outcomeRetentionMs() <= 0) {
+        if (xa.timeoutMs() <= 0 || xa.outcomeRetentionMs() <= 0) {
             throw invalid("transaction timeout and outcome retention must be positive: timeoutMs="
-                    + transactions.timeoutMs() + " outcomeRetentionMs=" + transactions.outcomeRetentionMs());
+                    + xa.timeoutMs() + " outcomeRetentionMs=" + xa.outcomeRetentionMs());
         }
         if (!usesTcp && vmName == null) {
             throw invalid("a broker without TCP needs a vmName");
@@ -265,7 +265,7 @@ public final class BrokerBuilder {
      * request another timeout. The default is five minutes.
      */
     public BrokerBuilder transactionTimeout(Duration timeout) {
-        transactions = new BrokerCoreSettings.XaSettings(timeout.toMillis(), transactions.outcomeRetentionMs());
+        xa = new BrokerCoreSettings.XaSettings(timeout.toMillis(), xa.outcomeRetentionMs());
         return this;
     }
 
@@ -274,12 +274,12 @@ public final class BrokerBuilder {
      * hour. The record of a lost client's sends and commits is retained equally long, but for at least two minutes.
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
-        transactions = new BrokerCoreSettings.XaSettings(transactions.timeoutMs(), retention.toMillis());
+        xa = new BrokerCoreSettings.XaSettings(xa.timeoutMs(), retention.toMillis());
         return this;
     }
 
-    BrokerCoreSettings.XaSettings transactions() {
-        return transactions;
+    BrokerCoreSettings.XaSettings xa() {
+        return xa;
     }
 
     DestinationSettings destinations() {
@@ -315,7 +315,7 @@ public final class BrokerBuilder {
 
     /** Makes the broker serve only while this node is the cluster's leader. Starting blocks until then. */
     BrokerBuilder replica(LeaderFollowerStateMachine node, FollowerAccessControl users) {
-        replica = node;
+        stateMachine = node;
         nodeUsers = users;
         nodeTls = null;
         return this;
@@ -329,13 +329,13 @@ public final class BrokerBuilder {
     /** Null without TLS. The successive brokers of a node share one, so that it outlasts files that have become unusable. */
     ReloadingSslContext tlsContext() throws TlsException {
         ReloadingSslContext context = nodeTls != null || tls == null ? nodeTls : new ReloadingSslContext(tls);
-        nodeTls = replica == null ? null : context;
+        nodeTls = stateMachine == null ? null : context;
         return context;
     }
 
     /** Returns null for a single broker. */
-    LeaderFollowerStateMachine replica() {
-        return replica;
+    LeaderFollowerStateMachine stateMachine() {
+        return stateMachine;
     }
 
     JournalConfig journalConfig() {

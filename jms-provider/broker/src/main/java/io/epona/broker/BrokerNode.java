@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 public final class BrokerNode implements AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerNode.class);
 
-    private final BrokerBuilder settings;
-    private final LeaderFollowerStateMachine replica;
+    private final BrokerBuilder builder;
+    private final LeaderFollowerStateMachine stateMachine;
     private final FollowerAccessControl users = new FollowerAccessControl();
     private final Consumer<EponaBroker> onServing;
     private final CountDownLatch end = new CountDownLatch(1);
@@ -34,9 +34,9 @@ public final class BrokerNode implements AutoCloseable {
     private boolean isClosed;
     private volatile Throwable failure;
 
-    private BrokerNode(BrokerBuilder settings, LeaderFollowerStateMachine replica, Consumer<EponaBroker> onServing) {
-        this.replica = replica;
-        this.settings = settings.replica(replica, users);
+    private BrokerNode(BrokerBuilder builder, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
+        this.stateMachine = stateMachine;
+        this.builder = builder.replica(stateMachine, users);
         this.onServing = onServing;
     }
 
@@ -44,13 +44,13 @@ public final class BrokerNode implements AutoCloseable {
      * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, it has
      * {@linkplain #failure failed} on return.
      *
-     * @param settings the same on all nodes, except for directory and address
+     * @param builder the same on all nodes, except for directory and address
      * @param agreement the consensus module; closed together with this node
      * @param onServing receives the broker each time this node starts serving as leader
      */
-    public static BrokerNode start(BrokerBuilder settings, Agreement agreement, Consumer<EponaBroker> onServing) {
+    public static BrokerNode start(BrokerBuilder builder, Agreement agreement, Consumer<EponaBroker> onServing) {
         BrokerNode node =
-                new BrokerNode(settings, new LeaderFollowerStateMachine(agreement, settings.scrubRate()), onServing);
+                new BrokerNode(builder, new LeaderFollowerStateMachine(agreement, builder.scrubRate()), onServing);
         node.openFiles();
         node.thread.start();
         return node;
@@ -59,9 +59,9 @@ public final class BrokerNode implements AutoCloseable {
     /** On the caller's thread, so that it finds the failure before it announces the node. */
     private void openFiles() {
         try {
-            List<Supplier<String>> checks = settings.reloadChecks(settings.tlsContext());
-            users.start(settings.accessFiles());
-            replica.consensus()
+            List<Supplier<String>> checks = builder.reloadChecks(builder.tlsContext());
+            users.start(builder.accessFiles());
+            stateMachine.consensus()
                     .reportReloadErrors(() -> ReloadErrorMonitor.join(
                             users.error(), checks.stream().map(Supplier::get).toList()));
         } catch (TlsException | IllegalArgumentException e) {
@@ -79,7 +79,7 @@ public final class BrokerNode implements AutoCloseable {
             fail(e);
         } finally {
             users.close();
-            replica.close();
+            stateMachine.close();
             end.countDown();
         }
     }
@@ -95,12 +95,12 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Runs as follower, then as leader until leadership is lost. Returns false if the node is to stop. */
     private boolean serve() throws BrokerStartException, InterruptedException {
-        int lossCount = replica.lossCount();
+        int lossCount = stateMachine.lossCount();
         EponaBroker broker;
         try {
-            broker = settings.start();
+            broker = builder.start();
         } catch (BrokerStartException | RuntimeException e) {
-            if (replica.resyncAfter(e) || replica.lossCount() > lossCount) {
+            if (stateMachine.resyncAfter(e) || stateMachine.lossCount() > lossCount) {
                 // The node's files are damaged, or it lost leadership before it could serve.
                 return true;
             }
@@ -112,7 +112,7 @@ public final class BrokerNode implements AutoCloseable {
             broker.close();
         }
         broker.awaitEnd();
-        if (!broker.failure().map(replica::resyncAfter).orElse(false) && replica.lossCount() == lossCount) {
+        if (!broker.failure().map(stateMachine::resyncAfter).orElse(false) && stateMachine.lossCount() == lossCount) {
             broker.failure().ifPresent(this::fail);
             return false;
         }
@@ -137,12 +137,12 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Returns the cluster as this node sees it; empty if its {@link Agreement} provides no view. Never blocks. */
     public Optional<ClusterView> view() {
-        return replica.consensus().view();
+        return stateMachine.consensus().view();
     }
 
     /** Whether the node's consensus thread has made no progress for this long, in any role. Never blocks. */
     public boolean isStalled(long durationMs) {
-        return replica.consensus().isStalled(durationMs);
+        return stateMachine.consensus().isStalled(durationMs);
     }
 
     /** Returns the current users and permissions, also on a follower; empty if their files have never been valid. */
@@ -157,7 +157,7 @@ public final class BrokerNode implements AutoCloseable {
      * Returns the last committed batch of records that this node has. It is the same on all nodes of an idle cluster.
      */
     public Place place() {
-        return replica.batchId();
+        return stateMachine.batchId();
     }
 
     /** Blocks until the node is closed or has failed. */
@@ -181,7 +181,7 @@ public final class BrokerNode implements AutoCloseable {
         if (served != null) {
             served.close();
         }
-        replica.close();
+        stateMachine.close();
         try {
             end.await();
             AsyncLogger.flush();

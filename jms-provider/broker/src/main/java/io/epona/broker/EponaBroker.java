@@ -56,7 +56,7 @@ public final class EponaBroker implements AutoCloseable {
     private static final String REPAIR_ADVICE =
             "; see what is damaged with epona journal verify, and copy the rest with epona journal repair";
 
-    private final BrokerBuilder settings;
+    private final BrokerBuilder brokerBuilder;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final CountDownLatch end = new CountDownLatch(1);
@@ -66,16 +66,16 @@ public final class EponaBroker implements AutoCloseable {
 
     private volatile Journal journal;
     /** Null if there is no users file. */
-    private volatile UsersAndPermissionsReloader access;
+    private volatile UsersAndPermissionsReloader reloader;
 
     private int port;
     /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
     private int tlsPort;
 
-    private EponaBroker(BrokerBuilder settings) {
-        this.settings = settings;
-        this.budgets = settings.budgets();
-        this.transport = new BrokerTransport(budgets, settings.tls().isPresent(), this::onFailed);
+    private EponaBroker(BrokerBuilder brokerBuilder) {
+        this.brokerBuilder = brokerBuilder;
+        this.budgets = brokerBuilder.budgets();
+        this.transport = new BrokerTransport(budgets, brokerBuilder.tls().isPresent(), this::onFailed);
     }
 
     /**
@@ -86,8 +86,8 @@ public final class EponaBroker implements AutoCloseable {
         return new BrokerBuilder();
     }
 
-    static EponaBroker start(BrokerBuilder settings) throws BrokerStartException {
-        EponaBroker broker = new EponaBroker(settings);
+    static EponaBroker start(BrokerBuilder brokerBuilder) throws BrokerStartException {
+        EponaBroker broker = new EponaBroker(brokerBuilder);
         try {
             broker.open();
         } catch (BrokerStartException | RuntimeException e) {
@@ -101,34 +101,34 @@ public final class EponaBroker implements AutoCloseable {
         rejectNodeDirectory();
         rejectUnrestoredDirectory();
         ReloadingSslContext tls = tlsContext();
-        reloadErrors.start(settings.reloadChecks(tls));
-        if (settings.isDurable() && settings.durability() == Durability.MEMORY) {
+        reloadErrors.start(brokerBuilder.reloadChecks(tls));
+        if (brokerBuilder.isDurable() && brokerBuilder.durability() == Durability.MEMORY) {
             LOGGER.warn(
                     "confirmations do not wait for the disk, a crash can lose confirmed messages: directory={} durability={}",
-                    settings.directory(),
-                    settings.durability().label());
+                    brokerBuilder.directory(),
+                    brokerBuilder.durability().label());
         }
-        access = openAccess();
+        reloader = openAccess();
         BrokerCoreSettings coreSettings = coreSettings();
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
-            if (settings.isDurable()) {
-                core.openIndexes(settings.journalConfig().directory());
+            if (brokerBuilder.isDurable()) {
+                core.openIndexes(brokerBuilder.journalConfig().directory());
             }
-            if (settings.replica() != null) {
-                core.limitFormatTo(settings.replica()::commonEffectsVersion);
-                core.resumeNumbersAfter(settings.replica().formerLeaderMs());
-                core.attach(settings.replica().consensus());
+            if (brokerBuilder.stateMachine() != null) {
+                core.limitFormatTo(brokerBuilder.stateMachine()::commonEffectsVersion);
+                core.resumeNumbersAfter(brokerBuilder.stateMachine().formerLeaderMs());
+                core.attach(brokerBuilder.stateMachine().consensus());
             }
-            if (access != null) {
-                core.setReloader(access::reloadOnRequest);
-                access.start(core::changeUsers);
+            if (reloader != null) {
+                core.setReloader(reloader::reloadOnRequest);
+                reloader.start(core::changeUsers);
             }
-            core.setReloadErrors(() -> reloadErrors.errors(access == null ? "" : access.error()));
+            core.setReloadErrors(() -> reloadErrors.errors(reloader == null ? "" : reloader.error()));
             transport.start(core);
-            core.startScrubber(settings.scrubRate());
-            if (access != null) {
-                access.catchUp();
+            core.startScrubber(brokerBuilder.scrubRate());
+            if (reloader != null) {
+                reloader.catchUp();
             }
         } catch (JournalLockedException e) {
             throw new BrokerStartException(Reason.DIRECTORY_IN_USE, e.getMessage(), e);
@@ -138,33 +138,33 @@ public final class EponaBroker implements AutoCloseable {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, e.getMessage(), e);
         } catch (UnsupportedJournalFormatException e) {
             throw new BrokerStartException(
-                    Reason.DIRECTORY_NOT_USABLE, e.getMessage() + " directory=" + settings.directory(), e);
+                    Reason.DIRECTORY_NOT_USABLE, e.getMessage() + " directory=" + brokerBuilder.directory(), e);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new BrokerStartException(
                     Reason.JOURNAL_DAMAGED,
-                    "broker cannot recover from its journal: directory=" + settings.directory() + " cause="
+                    "broker cannot recover from its journal: directory=" + brokerBuilder.directory() + " cause="
                             + e.getMessage(),
                     e);
         }
-        if (isUnintentionallyOpen(settings)) {
+        if (isUnintentionallyOpen(brokerBuilder)) {
             LOGGER.warn(
                     "authentication is disabled, any client that reaches this address has all permissions: host={}."
                             + " Configure users, or set anonymous=true if this is intended",
-                    settings.host());
+                    brokerBuilder.host());
         }
         listen(tls);
     }
 
     private BrokerCoreSettings coreSettings() {
         return new BrokerCoreSettings(
-                settings.limits(),
-                settings.resumeGraceMs(),
-                settings.isDurable(),
-                settings.durability(),
-                settings.destinations(),
+                brokerBuilder.limits(),
+                brokerBuilder.resumeGraceMs(),
+                brokerBuilder.isDurable(),
+                brokerBuilder.durability(),
+                brokerBuilder.destinations(),
                 users(),
-                settings.transactions(),
-                settings.replica() == null
+                brokerBuilder.xa(),
+                brokerBuilder.stateMachine() == null
                         ? BrokerCoreSettings.MAX_HEARTBEAT_MS
                         : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
                 budgets.heap(),
@@ -174,8 +174,8 @@ public final class EponaBroker implements AutoCloseable {
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
-        Path directory = settings.directory();
-        if (settings.isDurable() && settings.replica() == null && ResyncJournalFile.isOfClusterNode(directory)) {
+        Path directory = brokerBuilder.directory();
+        if (brokerBuilder.isDurable() && brokerBuilder.stateMachine() == null && ResyncJournalFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
                     "this is the directory of a cluster node; start it with cluster.members, or convert it with"
@@ -186,7 +186,7 @@ public final class EponaBroker implements AutoCloseable {
     /** A broker would start there without any message, as if that were the restored state. */
     private void rejectUnrestoredDirectory() throws BrokerStartException {
         Optional<String> problem =
-                settings.isDurable() ? DataDirectoryLayout.whyUnusable(settings.directory()) : Optional.empty();
+                brokerBuilder.isDurable() ? DataDirectoryLayout.whyUnusable(brokerBuilder.directory()) : Optional.empty();
         if (problem.isPresent()) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
         }
@@ -194,31 +194,31 @@ public final class EponaBroker implements AutoCloseable {
 
     private ReloadingSslContext tlsContext() throws BrokerStartException {
         try {
-            return settings.tlsContext();
+            return brokerBuilder.tlsContext();
         } catch (TlsException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
         }
     }
 
     /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */
-    static boolean isUnintentionallyOpen(BrokerBuilder settings) {
-        InetSocketAddress address = new InetSocketAddress(settings.host(), 0);
-        boolean wantsCertificates = settings.tlsPort().isEmpty()
-                && settings.tls()
+    static boolean isUnintentionallyOpen(BrokerBuilder brokerBuilder) {
+        InetSocketAddress address = new InetSocketAddress(brokerBuilder.host(), 0);
+        boolean wantsCertificates = brokerBuilder.tlsPort().isEmpty()
+                && brokerBuilder.tls()
                         .filter(tls -> tls.clients() == ServerTls.ClientCertificates.REQUIRED)
                         .isPresent();
-        return settings.usesTcp()
+        return brokerBuilder.usesTcp()
                 && !wantsCertificates
-                && settings.users().isEmpty()
-                && settings.anonymous().isEmpty()
+                && brokerBuilder.users().isEmpty()
+                && brokerBuilder.anonymous().isEmpty()
                 && !address.isUnresolved()
                 && !address.getAddress().isLoopbackAddress();
     }
 
     private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
         try {
-            return settings.accessFiles()
-                    .map(files -> new UsersAndPermissionsReloader(files, settings::nodeUsers, transport))
+            return brokerBuilder.accessFiles()
+                    .map(files -> new UsersAndPermissionsReloader(files, brokerBuilder::nodeUsers, transport))
                     .orElse(null);
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
@@ -226,21 +226,21 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     private EpochClock clock() {
-        return settings.replica() == null
+        return brokerBuilder.stateMachine() == null
                 ? SystemEpochClock.INSTANCE
-                : settings.replica().clock();
+                : brokerBuilder.stateMachine().clock();
     }
 
     private Journal openJournal(JournalRecoveryHandler onRecovered) throws JournalOpenException {
-        if (settings.replica() != null) {
-            journal = settings.replica().open(settings.journalConfig(), onRecovered, transport);
+        if (brokerBuilder.stateMachine() != null) {
+            journal = brokerBuilder.stateMachine().open(brokerBuilder.journalConfig(), onRecovered, transport);
             if (isClosed.get()) {
                 // 1. The node lost leadership right after its election. 2. The thread that stopped the broker found no
                 // journal to close.
                 closeJournal();
             }
-        } else if (settings.isDurable()) {
-            journal = SegmentJournal.open(settings.journalConfig(), onRecovered, transport);
+        } else if (brokerBuilder.isDurable()) {
+            journal = SegmentJournal.open(brokerBuilder.journalConfig(), onRecovered, transport);
         } else {
             journal = new VolatileJournal(transport);
         }
@@ -249,29 +249,29 @@ public final class EponaBroker implements AutoCloseable {
 
     /** @param tls null for none */
     private void listen(SSLContext tls) throws BrokerStartException {
-        if (settings.vmName() != null && !transport.listenInVm(settings.vmName())) {
+        if (brokerBuilder.vmName() != null && !transport.listenInVm(brokerBuilder.vmName())) {
             throw new BrokerStartException(
-                    Reason.ADDRESS_NOT_AVAILABLE, "name in use in this JVM: vmName=" + settings.vmName());
+                    Reason.ADDRESS_NOT_AVAILABLE, "name in use in this JVM: vmName=" + brokerBuilder.vmName());
         }
-        if (settings.usesTcp()) {
-            boolean isPlain = tls == null || settings.tlsPort().isPresent();
-            port = listen(settings.port(), isPlain ? null : tls);
+        if (brokerBuilder.usesTcp()) {
+            boolean isPlain = tls == null || brokerBuilder.tlsPort().isPresent();
+            port = listen(brokerBuilder.port(), isPlain ? null : tls);
             if (tls != null) {
-                tlsPort = isPlain ? listen(settings.tlsPort().get(), tls) : port;
+                tlsPort = isPlain ? listen(brokerBuilder.tlsPort().get(), tls) : port;
             }
         }
     }
 
     private int listen(int wantedPort, SSLContext tls) throws BrokerStartException {
-        InetSocketAddress address = new InetSocketAddress(settings.host(), wantedPort);
+        InetSocketAddress address = new InetSocketAddress(brokerBuilder.host(), wantedPort);
         if (address.isUnresolved()) {
             throw new BrokerStartException(
-                    Reason.ADDRESS_NOT_AVAILABLE, "host name not known: host=" + settings.host());
+                    Reason.ADDRESS_NOT_AVAILABLE, "host name not known: host=" + brokerBuilder.host());
         }
         try {
             return tls == null ? transport.listen(address) : transport.listen(address, tls);
         } catch (IOException e) {
-            String where = "host=" + settings.host() + " port=" + wantedPort;
+            String where = "host=" + brokerBuilder.host() + " port=" + wantedPort;
             throw new BrokerStartException(
                     Reason.ADDRESS_NOT_AVAILABLE, "cannot listen: " + where + " cause=" + e.getMessage(), e);
         }
@@ -279,7 +279,7 @@ public final class EponaBroker implements AutoCloseable {
 
     /** Returns the URI for clients in other processes, or the in-JVM URI if TCP is disabled. */
     public String uri() {
-        return settings.usesTcp() ? uri(port) : vmUri();
+        return brokerBuilder.usesTcp() ? uri(port) : vmUri();
     }
 
     /**
@@ -290,7 +290,7 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     private String uri(int ofPort) {
-        String host = settings.host().indexOf(':') >= 0 ? "[" + settings.host() + "]" : settings.host();
+        String host = brokerBuilder.host().indexOf(':') >= 0 ? "[" + brokerBuilder.host() + "]" : brokerBuilder.host();
         return (ofPort == tlsPort ? "epona+tls://" : "epona://") + host + ":" + ofPort;
     }
 
@@ -300,10 +300,10 @@ public final class EponaBroker implements AutoCloseable {
      * @throws IllegalStateException if the broker has no {@code vmName}
      */
     public String vmUri() {
-        if (settings.vmName() == null) {
+        if (brokerBuilder.vmName() == null) {
             throw new IllegalStateException("broker has no vmName");
         }
-        return "vm://" + settings.vmName();
+        return "vm://" + brokerBuilder.vmName();
     }
 
     /**
@@ -319,7 +319,7 @@ public final class EponaBroker implements AutoCloseable {
      * it.
      */
     public Users users() {
-        return access == null ? Users.none() : access.users();
+        return reloader == null ? Users.none() : reloader.users();
     }
 
     /**
@@ -331,10 +331,10 @@ public final class EponaBroker implements AutoCloseable {
      * @throws IllegalStateException if the broker has no users file
      */
     public void reload() {
-        if (access == null) {
+        if (reloader == null) {
             throw new IllegalStateException("nothing to reload: broker has no users file");
         }
-        String problem = access.reload(UsersAndPermissionsReloader.BY_PROCESS);
+        String problem = reloader.reload(UsersAndPermissionsReloader.BY_PROCESS);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }
@@ -360,7 +360,7 @@ public final class EponaBroker implements AutoCloseable {
 
     /** Returns the data directory; empty for an in-memory broker. */
     public Optional<Path> dataDirectory() {
-        return Optional.ofNullable(settings.directory());
+        return Optional.ofNullable(brokerBuilder.directory());
     }
 
     /** Whether the broker was closed, or has failed and is closing itself. */
@@ -421,8 +421,8 @@ public final class EponaBroker implements AutoCloseable {
             try {
                 transport.stop(code, reason);
                 reloadErrors.close();
-                if (access != null) {
-                    access.close();
+                if (reloader != null) {
+                    reloader.close();
                 }
                 closeJournal();
             } finally {

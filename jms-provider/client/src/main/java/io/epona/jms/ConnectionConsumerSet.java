@@ -34,11 +34,11 @@ final class ConnectionConsumerSet {
 
     /** Opens a consumer, which takes ownership of the session. Blocks until the broker has accepted it. */
     EponaConnectionConsumer open(
-            ClientSession session, ConsumerDestinationSpec source, ServerSessionPool pool, int maxMessages)
+            ClientSession session, ConsumerDestinationSpec spec, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         boolean isOpen = false;
         try {
-            EponaConnectionConsumer consumer = new EponaConnectionConsumer(this, session, source, pool, maxMessages);
+            EponaConnectionConsumer consumer = new EponaConnectionConsumer(this, session, spec, pool, maxMessages);
             open.add(consumer);
             isOpen = true;
             return consumer;
@@ -67,11 +67,11 @@ final class ConnectionConsumerSet {
     }
 
     /** Closes all consumers before the connection closes. Returns the last failure, or null. */
-    JMSException close(CloseDeadline limit, boolean isConnectionClosing) {
+    JMSException close(CloseDeadline deadline, boolean isConnectionClosing) {
         JMSException failure = null;
         for (EponaConnectionConsumer consumer : open) {
             try {
-                consumer.close(limit, isConnectionClosing);
+                consumer.close(deadline, isConnectionClosing);
             } catch (JMSException e) {
                 failure = e;
             }

@@ -50,15 +50,15 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
-    private final ExceptionListenerDispatcher failures;
+    private final ExceptionListenerDispatcher exceptionDispatcher;
     private final ConnectionConsumerSet connectionConsumers;
     private final ConnectionSessionSet sessions;
 
     /** Connects to a broker. Blocks for at most the connect timeout per host. {@link #register} must follow. */
     EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
         this.runtime = runtime;
-        this.failures = new ExceptionListenerDispatcher(runtime.client().platform());
-        this.connectionConsumers = new ConnectionConsumerSet(this, failures::add);
+        this.exceptionDispatcher = new ExceptionListenerDispatcher(runtime.client().platform());
+        this.connectionConsumers = new ConnectionConsumerSet(this, exceptionDispatcher::add);
         this.sessions = new ConnectionSessionSet(lock, connectionConsumers);
         this.uri = target.uri();
         this.domain = domain;
@@ -67,7 +67,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
                 .allowing(uri.text(UriText.OBJECT_CLASSES))
                 .allowing(System.getProperty(OBJECT_CLASSES_PROPERTY));
         this.foreignSyntax = runtime.foreignSyntaxCheck(uri);
-        this.link = ResumableConnection.connect(target, runtime.client(), failures::add);
+        this.link = ResumableConnection.connect(target, runtime.client(), exceptionDispatcher::add);
         this.temporaries = new TemporaryDestinationFactory(link.temporaryNames());
         runtime.threads().enter();
     }
@@ -178,13 +178,13 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     @Override
     public ExceptionListener getExceptionListener() throws JMSException {
         checkOpen();
-        return failures.listener();
+        return exceptionDispatcher.listener();
     }
 
     @Override
     public void setExceptionListener(ExceptionListener listener) throws JMSException {
         checkOpen();
-        failures.setListener(listener);
+        exceptionDispatcher.setListener(listener);
     }
 
     @Override
@@ -293,14 +293,14 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
         }
     }
 
-    private void end(CloseDeadline limit) throws JMSException {
+    private void end(CloseDeadline deadline) throws JMSException {
         List<JmsSessionState> all = sessions();
-        all.forEach(session -> session.completions().awaitAll(limit));
+        all.forEach(session -> session.completions().awaitAll(deadline));
         boolean isDisconnecting = !link.isInAnyBranch();
-        JMSException failure = connectionConsumers.close(limit, isDisconnecting);
+        JMSException failure = connectionConsumers.close(deadline, isDisconnecting);
         for (JmsSessionState session : all) {
             try {
-                session.closer().end(limit, isDisconnecting);
+                session.closer().end(deadline, isDisconnecting);
             } catch (JMSException e) {
                 failure = e;
             }
@@ -315,12 +315,12 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
         }
     }
 
-    private ConnectionConsumer consumer(ConsumerDestinationSpec source, ServerSessionPool pool, int maxMessages)
+    private ConnectionConsumer consumer(ConsumerDestinationSpec spec, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         ConnectionConsumerSet.require(pool, maxMessages);
         use();
         ClientSession session = link.openSession(false);
-        EponaConnectionConsumer consumer = connectionConsumers.open(session, source, pool, maxMessages);
+        EponaConnectionConsumer consumer = connectionConsumers.open(session, spec, pool, maxMessages);
         boolean isTooLate = sessions.startConsumerSession(session);
         if (isTooLate) {
             consumer.close();

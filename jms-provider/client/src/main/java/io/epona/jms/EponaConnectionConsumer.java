@@ -31,8 +31,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private final ServerSessionPool pool;
     private final int maxMessages;
     private final ClientSession protocolSession;
-    private final ClientSessionLock monitor;
-    private final ServerSessionLoader loading;
+    private final ClientSessionLock lock;
+    private final ServerSessionLoader loader;
     private final ClientConsumer consumer;
     /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
@@ -44,7 +44,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     EponaConnectionConsumer(
             ConnectionConsumerSet owner,
             ClientSession protocolSession,
-            ConsumerDestinationSpec source,
+            ConsumerDestinationSpec spec,
             ServerSessionPool pool,
             int maxMessages)
             throws JMSException {
@@ -52,13 +52,13 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         this.pool = pool;
         this.maxMessages = maxMessages;
         this.protocolSession = protocolSession;
-        this.monitor = protocolSession.monitor();
-        this.loading = protocolSession.loader();
+        this.lock = protocolSession.lock();
+        this.loader = protocolSession.loader();
         this.consumer = protocolSession
                 .consumers()
                 .open(protocolSession
                         .administration()
-                        .resolveStartPosition(source)
+                        .resolveStartPosition(spec)
                         .loading());
     }
 
@@ -94,19 +94,19 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
 
     /** Returns false once the consumer is closed or has failed. */
     private boolean awaitMessages() {
-        monitor.lock();
+        lock.lock();
         try {
-            monitor.awaitArrival(() -> isOver() || loading.isDue(consumer));
+            lock.awaitArrival(() -> isOver() || loader.isDue(consumer));
             return !isOver();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Whether the consumer is closed or has failed permanently; a failure was already reported. Lock held. */
     private boolean isOver() {
-        assert monitor.isHeld();
-        return isClosing || monitor.hasFailed() || protocolSession.receiving().hasFailed(consumer);
+        assert lock.isHeld();
+        return isClosing || lock.hasFailed() || protocolSession.receiving().hasFailed(consumer);
     }
 
     /** Returns whether a server session was started successfully. */
@@ -143,8 +143,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
      */
     private boolean load(JmsSessionState target, ServerSession server) throws JMSException {
         try {
-            return loading.isDueNow(consumer)
-                    && loading.load(consumer, target.protocolSession().receiving(), maxMessages, target.loaded()::add);
+            return loader.isDueNow(consumer)
+                    && loader.load(consumer, target.protocolSession().receiving(), maxMessages, target.loaded()::add);
         } catch (JMSException | RuntimeException e) {
             returnToPool(server, e);
             throw e;
@@ -189,12 +189,12 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     private void pause() {
-        monitor.lock();
+        lock.lock();
         try {
-            monitor.pollArrival(this::isOver, pauseMs);
+            lock.pollArrival(this::isOver, pauseMs);
             pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -209,7 +209,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     /** @param isConnectionClosing whether the connection is closed next */
-    void close(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
+    void close(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
         closing.lock();
         try {
             if (!isClosing) {
@@ -217,7 +217,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
                 if (!isConnectionClosing) {
                     protocolSession.consumers().close(consumer);
                 }
-                protocolSession.close(limit, isConnectionClosing);
+                protocolSession.close(deadline, isConnectionClosing);
             }
         } finally {
             closing.unlock();

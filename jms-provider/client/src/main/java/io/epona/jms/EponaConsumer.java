@@ -29,8 +29,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
 
     private final JmsSessionState session;
     private final EponaDestination destination;
-    private final ConsumerDestinationSpec source;
-    private final ClientSessionLock monitor;
+    private final ConsumerDestinationSpec spec;
+    private final ClientSessionLock lock;
     private final ClientSessionReceiver receiving;
     private final ClientConsumer consumer;
     private MessageListener listener;
@@ -57,12 +57,12 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     EponaConsumer(
             JmsSessionState session,
             EponaDestination destination,
-            ConsumerDestinationSpec source,
+            ConsumerDestinationSpec spec,
             ClientConsumer consumer) {
         this.session = session;
         this.destination = destination;
-        this.source = source;
-        this.monitor = session.protocolSession().monitor();
+        this.spec = spec;
+        this.lock = session.protocolSession().lock();
         this.receiving = session.protocolSession().receiving();
         this.consumer = consumer;
     }
@@ -82,13 +82,13 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     @Override
     public boolean getNoLocal() throws JMSException {
         checkOpen();
-        return source.options().isNoLocal();
+        return spec.options().isNoLocal();
     }
 
     @Override
     public String getMessageSelector() throws JMSException {
         checkOpen();
-        return SelectorValidator.nullIfEmpty(source.selector());
+        return SelectorValidator.nullIfEmpty(spec.selector());
     }
 
     @Override
@@ -99,7 +99,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
 
     @Override
     public void setMessageListener(MessageListener newListener) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             checkOpen();
             session.loaded().checkNoSessionListener("MessageConsumer.setMessageListener");
@@ -112,7 +112,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 session.dispatcher().add(this);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -161,7 +161,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     }
 
     private EponaMessage receiveWithin(long timeoutNs) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             Received next = awaitNext(timeoutNs, false);
             if (next == null) {
@@ -170,7 +170,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             settle(next.delivery());
             return next.message();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -182,7 +182,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             EponaMessage message = receiveWithin(timeoutNs);
             return message == null ? null : body(message, type);
         }
-        long startNs = monitor.nowNs();
+        long startNs = lock.nowNs();
         long remainingNs = timeoutNs;
         for (Received next = peekWithin(remainingNs); next != null; next = peekWithin(remainingNs)) {
             // Deserialization may load classes, which can be slow, so the session is not locked.
@@ -191,7 +191,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 return body;
             }
             // The message was requeued meanwhile, or the connection was stopped.
-            remainingNs = timeoutNs - (monitor.nowNs() - startNs);
+            remainingNs = timeoutNs - (lock.nowNs() - startNs);
             if (isClosing) {
                 return null;
             }
@@ -209,17 +209,17 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     }
 
     private Received peekWithin(long timeoutNs) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             return awaitNext(timeoutNs, true);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Consumes the peeked message if it is still the next one. */
     private boolean takePeeked(Received next) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             boolean isNext = session.protocolSession().peekDelivery(consumer) == next.delivery();
             if (isNext) {
@@ -228,7 +228,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             }
             return isNext;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -238,7 +238,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
      * @param isPeeking whether to leave the message unconsumed
      */
     private Received awaitNext(long timeoutNs, boolean isPeeking) throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         checkReceiver();
         try {
             long remainingNs = timeoutNs;
@@ -249,7 +249,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                     return next;
                 } else if (remainingNs > 0) {
                     receiver = Thread.currentThread();
-                    remainingNs = monitor.awaitArrival(remainingNs);
+                    remainingNs = lock.awaitArrival(remainingNs);
                 } else if (hasPolled) {
                     return null;
                 } else {
@@ -274,13 +274,13 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         if (isClosing || isReceiveOver) {
             isReceiveOver = false;
             // A close may be waiting for this receive to return.
-            monitor.signalArrival();
+            lock.signalArrival();
         }
     }
 
     /** Whether a thread is blocked in a receive. Lock held. */
     boolean isReceiving() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return receiver != null;
     }
 
@@ -291,7 +291,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
      * @param isAtOnce whether to end it even if it was not yet blocked at the previous call
      */
     void endReceive(Thread thread, boolean isAtOnce) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (receiver != null && (thread == null || thread == receiver)) {
             isReceiveOver = isAtOnce || isReceiverLate;
             isReceiverLate = true;
@@ -404,24 +404,24 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
 
     /** Called when the application has consumed a message. Lock held. */
     void settle(InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         session.settle(consumer, delivery);
     }
 
     private void checkOpen() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             if (isClosed) {
                 throw JmsExceptionFactory.of(ErrorCode.CLOSED, "consumer is closed: destination=" + destination);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Lock held. */
     void markClosed() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         stopReceiving();
         isClosed = true;
     }
@@ -430,7 +430,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private void stopReceiving() {
         isClosing = true;
         session.dispatcher().remove(this);
-        monitor.signalArrival();
+        lock.signalArrival();
     }
 
     /**
@@ -442,7 +442,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         locked(this::stopReceiving);
         session.closer().endListener(this);
         locked(() -> {
-            monitor.awaitArrival(() -> !isReceiving());
+            lock.awaitArrival(() -> !isReceiving());
             markClosed();
         });
         session.remove(this);
@@ -450,11 +450,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     }
 
     private void locked(Runnable action) {
-        monitor.lock();
+        lock.lock();
         try {
             action.run();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

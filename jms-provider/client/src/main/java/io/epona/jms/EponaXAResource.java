@@ -25,7 +25,7 @@ final class EponaXAResource implements XAResource {
     private static final long DEFAULT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(5);
 
     private final JmsSessionState state;
-    private final ResumableConnection link;
+    private final ResumableConnection connection;
     private final SessionXaBranches branches;
     /** 0 for the broker's default. */
     private volatile int timeoutSeconds;
@@ -36,7 +36,7 @@ final class EponaXAResource implements XAResource {
 
     private EponaXAResource(JmsSessionState state) {
         this.state = state;
-        this.link = state.connectionLink();
+        this.connection = state.connectionLink();
         this.branches = state.protocolSession().branches();
     }
 
@@ -173,7 +173,7 @@ final class EponaXAResource implements XAResource {
 
     @Override
     public boolean isSameRM(XAResource other) {
-        return other instanceof EponaXAResource own && link.canShareBranches(own.link);
+        return other instanceof EponaXAResource own && connection.canShareBranches(own.connection);
     }
 
     /**

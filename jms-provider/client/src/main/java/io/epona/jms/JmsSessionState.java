@@ -37,7 +37,7 @@ final class JmsSessionState {
 
     private final SessionOwnerConnection connection;
     private final ClientSession protocolSession;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final int mode;
     private final boolean isXa;
     private final MessageListenerDispatcher dispatcher;
@@ -57,14 +57,14 @@ final class JmsSessionState {
         this.isXa = isXa;
         this.connection = connection;
         this.protocolSession = protocolSession;
-        this.monitor = protocolSession.monitor();
+        this.lock = protocolSession.lock();
         this.decoder = newDecoder();
         this.mode = mode;
         ListenerThreadPool threads = connection.listenerThreads();
-        this.dispatcher = new MessageListenerDispatcher(monitor, threads);
+        this.dispatcher = new MessageListenerDispatcher(lock, threads);
         this.completions = new CompletionListenerDispatcher(
-                monitor, threads, protocolSession.sender().completionBacklogLimit());
-        monitor.onArrival(() -> {
+                lock, threads, protocolSession.sender().completionBacklogLimit());
+        lock.onArrival(() -> {
             dispatcher.scheduleIfReady();
             completions.scheduleIfReady();
         });
@@ -88,7 +88,7 @@ final class JmsSessionState {
 
     /** The acknowledgement mode for a message received now. Lock held. */
     int acknowledgeMode() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return isXa && !protocolSession.branches().work().isActive() ? Session.AUTO_ACKNOWLEDGE : mode;
     }
 
@@ -128,11 +128,11 @@ final class JmsSessionState {
 
     /** Whether it still dispatches to listeners. */
     boolean isOpen() {
-        monitor.lock();
+        lock.lock();
         try {
             return !dispatcher.isEnding();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -157,13 +157,13 @@ final class JmsSessionState {
 
     /** Decodes a message that was delivered. Lock held. */
     EponaMessage decode(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return decode(consumer, delivery, delivery.takeMessage());
     }
 
     /** Decodes a message without consuming it. Lock held. */
     EponaMessage peek(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return decode(consumer, delivery, delivery.message());
     }
 
@@ -188,29 +188,29 @@ final class JmsSessionState {
 
     /** Decodes a browsed message, which needs no acknowledgement. */
     EponaMessage decodeBrowsed(InboundDelivery browsed) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             byte[] encoded = browsed.takeMessage();
             return decoder.decode(encoded, 0, encoded.length, browsed.deliveryCount());
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Whether the session acknowledges automatically. */
     boolean isAutomatic() {
-        monitor.lock();
+        lock.lock();
         try {
             int current = acknowledgeMode();
             return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Acknowledges a consumed message, if the mode is automatic. Lock held. */
     void settle(ClientConsumer consumer, InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         int current = acknowledgeMode();
         if (current == Session.AUTO_ACKNOWLEDGE) {
             protocolSession.receiving().acknowledge(consumer, delivery);
@@ -243,7 +243,7 @@ final class JmsSessionState {
 
     /** Discards an expired message. Lock held. */
     void discard(ClientConsumer consumer, InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         protocolSession.receiving().expire(consumer, delivery);
     }
 
@@ -269,24 +269,24 @@ final class JmsSessionState {
         return open(topic, DestinationValidator.subscription(topic, name, selector, options));
     }
 
-    private EponaConsumer open(EponaDestination destination, ConsumerDestinationSpec source) throws JMSException {
+    private EponaConsumer open(EponaDestination destination, ConsumerDestinationSpec spec) throws JMSException {
         checkOpen();
         foreignSyntax().check(destination);
         EponaConsumer consumer = new EponaConsumer(
                 this,
                 destination,
-                source,
+                spec,
                 protocolSession
                         .consumers()
-                        .open(protocolSession.administration().resolveStartPosition(source)));
-        monitor.lock();
+                        .open(protocolSession.administration().resolveStartPosition(spec)));
+        lock.lock();
         try {
             if (!isClosed) {
                 consumers.add(consumer);
                 return consumer;
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
         // A concurrent close has missed this consumer, and would not wait for its acknowledgements.
         consumer.close();
@@ -295,11 +295,11 @@ final class JmsSessionState {
 
     /** Removes a closed consumer. */
     void remove(EponaConsumer consumer) {
-        monitor.lock();
+        lock.lock();
         try {
             consumers.remove(consumer);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -359,7 +359,7 @@ final class JmsSessionState {
      * @throws jakarta.jms.IllegalStateException if a consumer has a message listener and the caller is not a listener
      */
     void checkNotReservedForListeners(String method) throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (dispatcher.isListening() && !dispatcher.isCurrent() && !completions.isListenerThread()) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "a consumer of the session has a message listener: method=" + method);
@@ -397,12 +397,12 @@ final class JmsSessionState {
      * @param isAtOnce whether to end even those that were not yet blocked at the previous call
      */
     void endReceives(Thread receiver, boolean isAtOnce) {
-        monitor.lock();
+        lock.lock();
         try {
             consumers.forEach(consumer -> consumer.endReceive(receiver, isAtOnce));
-            monitor.signalArrival();
+            lock.signalArrival();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -413,16 +413,16 @@ final class JmsSessionState {
      * @return false if it was already closed
      */
     boolean markClosed() {
-        monitor.lock();
+        lock.lock();
         try {
             boolean wasOpen = !isClosed;
             isClosed = true;
             consumers.forEach(EponaConsumer::markClosed);
-            monitor.awaitArrival(() -> consumers.stream().noneMatch(EponaConsumer::isReceiving));
+            lock.awaitArrival(() -> consumers.stream().noneMatch(EponaConsumer::isReceiving));
             consumers.clear();
             return wasOpen;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

@@ -20,29 +20,29 @@ final class ServerSessionRunner {
     private static final AsyncLogger LOG = AsyncLogger.of(ServerSessionRunner.class);
 
     private final JmsSessionState session;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final ClientSessionReceiver receiving;
     private final ArrayDeque<ClientConsumer> loads = new ArrayDeque<>();
     private MessageListener listener;
 
     ServerSessionRunner(JmsSessionState session) {
         this.session = session;
-        this.monitor = session.protocolSession().monitor();
+        this.lock = session.protocolSession().lock();
         this.receiving = session.protocolSession().receiving();
     }
 
     MessageListener listener() {
-        monitor.lock();
+        lock.lock();
         try {
             return listener;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** @throws jakarta.jms.IllegalStateException if a consumer of the session has a listener */
     void setListener(MessageListener newListener) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             if (newListener != null && session.dispatcher().isListening()) {
                 throw JmsExceptionFactory.of(
@@ -51,13 +51,13 @@ final class ServerSessionRunner {
             }
             listener = newListener;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** @throws jakarta.jms.IllegalStateException if the session has a listener of its own. Lock held. */
     void checkNoSessionListener(String method) throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (listener != null) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "session has a message listener of its own: method=" + method);
@@ -66,7 +66,7 @@ final class ServerSessionRunner {
 
     /** Adds loaded messages. Lock held. */
     void add(ClientConsumer loaded) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         loads.add(loaded);
     }
 
@@ -78,7 +78,7 @@ final class ServerSessionRunner {
      * @throws jakarta.jms.IllegalStateException if there is no listener; the messages are requeued
      */
     void run() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             while (awaitNext()) {
                 if (listener == null) {
@@ -93,7 +93,7 @@ final class ServerSessionRunner {
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
         } finally {
             receiving.endBatch();
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -116,7 +116,7 @@ final class ServerSessionRunner {
         ClientConsumer load = loads.peek();
         InboundDelivery delivery = session.dispatcher().isPaused() ? null : receiving.nextLoaded(load);
         if (delivery == null) {
-            monitor.awaitArrival();
+            lock.awaitArrival();
             return;
         }
         EponaMessage message = decode(load, delivery);
@@ -143,7 +143,7 @@ final class ServerSessionRunner {
         MessageListener called = listener;
         session.dispatcher().enterServerThread();
         boolean isConsumed = false;
-        monitor.unlock();
+        lock.unlock();
         try {
             called.onMessage(message);
             isConsumed = true;
@@ -154,7 +154,7 @@ final class ServerSessionRunner {
             if (!isConsumed) {
                 session.onListenerFailed();
             }
-            monitor.lock();
+            lock.lock();
             session.dispatcher().leaveServerThread();
             session.protocolSession().branches().onListenerReturned();
         }

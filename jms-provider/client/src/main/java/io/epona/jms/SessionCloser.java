@@ -37,10 +37,10 @@ final class SessionCloser {
     void run() throws JMSException {
         session.checkNotInListener("Session.close");
         endListeners();
-        CloseDeadline limit = session.protocolSession().closeDeadline();
-        completions.awaitAll(limit);
+        CloseDeadline deadline = session.protocolSession().closeDeadline();
+        completions.awaitAll(deadline);
         try {
-            end(limit, false);
+            end(deadline, false);
         } finally {
             awaitCompletions();
             connection.remove(session);
@@ -121,12 +121,12 @@ final class SessionCloser {
      *
      * @param isConnectionClosing whether the connection is closed next
      */
-    void end(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
+    void end(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
         ending.lock();
         try {
             if (session.markClosed()) {
                 completions.abandonAll();
-                session.protocolSession().close(limit, isConnectionClosing);
+                session.protocolSession().close(deadline, isConnectionClosing);
             }
         } finally {
             session.sender().releaseBuffer();

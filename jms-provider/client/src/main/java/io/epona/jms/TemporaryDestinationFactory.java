@@ -12,28 +12,28 @@ import jakarta.jms.JMSException;
 
 /** Creates and deletes the temporary queues and topics of a connection. Any thread. */
 final class TemporaryDestinationFactory implements TemporaryOwner {
-    private final TemporaryDestinationRegistry names;
+    private final TemporaryDestinationRegistry temporaryDestinations;
 
-    TemporaryDestinationFactory(TemporaryDestinationRegistry names) {
-        this.names = names;
+    TemporaryDestinationFactory(TemporaryDestinationRegistry temporaryDestinations) {
+        this.temporaryDestinations = temporaryDestinations;
     }
 
     EponaTemporaryQueue createQueue() throws JMSException {
-        return new EponaTemporaryQueue(names.create(DestinationKind.QUEUE), this);
+        return new EponaTemporaryQueue(temporaryDestinations.create(DestinationKind.QUEUE), this);
     }
 
     EponaTemporaryTopic createTopic() throws JMSException {
-        return new EponaTemporaryTopic(names.create(DestinationKind.TOPIC), this);
+        return new EponaTemporaryTopic(temporaryDestinations.create(DestinationKind.TOPIC), this);
     }
 
     @Override
     public void delete(EponaDestination temporary) throws JMSException {
-        names.delete(kind(temporary), temporary.name());
+        temporaryDestinations.delete(kind(temporary), temporary.name());
     }
 
     @Override
     public boolean isAlive(EponaDestination temporary) {
-        return names.contains(kind(temporary), temporary.name());
+        return temporaryDestinations.contains(kind(temporary), temporary.name());
     }
 
     /**
@@ -44,7 +44,7 @@ final class TemporaryDestinationFactory implements TemporaryOwner {
         return new TemporaryOwner() {
             @Override
             public void delete(EponaDestination temporary) throws JMSException {
-                if (!names.isOwn(temporary.name())) {
+                if (!temporaryDestinations.isOwn(temporary.name())) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.INVALID_DESTINATION,
                             "temporary destination belongs to another connection: name=" + temporary.name());

@@ -14,12 +14,12 @@ final class DemoAutoAcknowledgeConsumer implements DemoWorkerThread.Job {
 
     private final DemoWorkload load;
     private final String destination;
-    private final DemoReceivedMessages log;
+    private final DemoReceivedMessages received;
 
     DemoAutoAcknowledgeConsumer(DemoWorkload load, String destination) {
         this.load = load;
         this.destination = destination;
-        log = load.ledger().log(destination, destination);
+        received = load.ledger().log(destination, destination);
     }
 
     @Override
@@ -31,8 +31,8 @@ final class DemoAutoAcknowledgeConsumer implements DemoWorkerThread.Job {
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(POLL_MS);
                 if (message != null) {
-                    load.delivered(log, message);
-                    log.settle(DemoDeliveryOutcome.CONSUMED);
+                    load.delivered(received, message);
+                    received.settle(DemoDeliveryOutcome.CONSUMED);
                 }
             }
         }

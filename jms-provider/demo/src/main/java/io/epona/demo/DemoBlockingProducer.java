@@ -29,14 +29,14 @@ final class DemoBlockingProducer implements DemoWorkerThread.Job {
         }
     }
 
-    private void send(Session session, MessageProducer producer, DemoSentMessages stream, long dueNs)
+    private void send(Session session, MessageProducer producer, DemoSentMessages sent, long dueNs)
             throws JMSException {
-        int sequence = stream.next();
+        int sequence = sent.next();
         // If this throws, the outcome stays unknown.
         producer.send(
-                DemoWorkload.destination(session, stream.destination()),
-                load.message(session, stream, sequence, System.nanoTime()));
-        stream.settle(sequence, DemoSendOutcome.CONFIRMED);
+                DemoWorkload.destination(session, sent.destination()),
+                load.message(session, sent, sequence, System.nanoTime()));
+        sent.settle(sequence, DemoSendOutcome.CONFIRMED);
         load.confirmedSend(dueNs);
     }
 }

@@ -5,7 +5,7 @@ final class DemoDeliveryCounter {
     private static final byte RETURNED = 1;
     private static final byte MAY_BE_CONSUMED = 2;
 
-    private final DemoSentMessages stream;
+    private final DemoSentMessages sent;
     private final boolean isShared;
     private final byte[] flags;
     private final int[] consumedCounts;
@@ -22,16 +22,16 @@ final class DemoDeliveryCounter {
      * @param isShared whether the subscription has several consumers, so that a message that one requeues may reach
      *     another after its successors
      */
-    DemoDeliveryCounter(DemoSentMessages stream, boolean isShared) {
-        this.stream = stream;
-        this.isShared = isShared && !stream.isGroup();
-        flags = new byte[stream.count()];
-        consumedCounts = new int[stream.count()];
-        consumers = new int[stream.count()];
+    DemoDeliveryCounter(DemoSentMessages sent, boolean isShared) {
+        this.sent = sent;
+        this.isShared = isShared && !sent.isGroup();
+        flags = new byte[sent.count()];
+        consumedCounts = new int[sent.count()];
+        consumers = new int[sent.count()];
     }
 
-    DemoSentMessages stream() {
-        return stream;
+    DemoSentMessages sent() {
+        return sent;
     }
 
     boolean wasSent(int sequence) {
@@ -56,9 +56,9 @@ final class DemoDeliveryCounter {
         return consumedCounts[sequence] > 0 || (flags[sequence] & MAY_BE_CONSUMED) != 0;
     }
 
-    void addReturn(int sequence, DemoDeliveryOutcome settlement) {
+    void addReturn(int sequence, DemoDeliveryOutcome outcome) {
         flags[sequence] |= RETURNED;
-        if (settlement == DemoDeliveryOutcome.UNKNOWN) {
+        if (outcome == DemoDeliveryOutcome.UNKNOWN) {
             flags[sequence] |= MAY_BE_CONSUMED;
         }
     }
@@ -75,9 +75,9 @@ final class DemoDeliveryCounter {
         return sequence < latest && consumedCounts[sequence] == 0 && !mayComeLate;
     }
 
-    void addDelivery(int sequence, DemoDeliveryOutcome settlement) {
+    void addDelivery(int sequence, DemoDeliveryOutcome outcome) {
         latest = Math.max(latest, sequence);
-        if (settlement == DemoDeliveryOutcome.CONSUMED) {
+        if (outcome == DemoDeliveryOutcome.CONSUMED) {
             consumedCounts[sequence]++;
             consumers[sequence] = log;
         } else {

@@ -44,22 +44,22 @@ final class DemoDeliveryLedger {
 
     /** Opens an account for what a producer sends to a destination. */
     synchronized DemoSentMessages stream(String producer, String destination) {
-        DemoSentMessages stream = new DemoSentMessages(this, firstStreamId + streams.size(), producer, destination);
-        streams.add(stream);
-        return stream;
+        DemoSentMessages sentMessages = new DemoSentMessages(this, firstStreamId + streams.size(), producer, destination);
+        streams.add(sentMessages);
+        return sentMessages;
     }
 
     /** Opens an account for what a consumer gets; {@code subscription} is the queue's name or the subscription's. */
     synchronized DemoReceivedMessages log(String subscription, String destination) {
-        DemoReceivedMessages log = new DemoReceivedMessages(this);
+        DemoReceivedMessages received = new DemoReceivedMessages(this);
         subscriptions
                 .computeIfAbsent(subscription, name -> new Subscription(name, destination, new ArrayList<>()))
                 .logs()
-                .add(log);
-        return log;
+                .add(received);
+        return received;
     }
 
-    DemoSentTransaction batch() {
+    DemoSentTransaction sentTransaction() {
         return new DemoSentTransaction(this);
     }
 

@@ -30,16 +30,16 @@ final class DemoDeliveryVerifier {
         this.streams = streams;
         this.subscriptions = subscriptions;
         this.unknownTransactions = unknownTransactions;
-        streams.forEach(stream -> arrived.put(stream, new boolean[stream.count()]));
+        streams.forEach(sent -> arrived.put(sent, new boolean[sent.count()]));
     }
 
     DemoVerificationResult run() {
         for (DemoDeliveryLedger.Subscription subscription : subscriptions) {
             checkSubscription(subscription);
         }
-        for (DemoSentMessages stream : streams) {
-            if (subscriptions.stream().noneMatch(s -> s.destination().equals(stream.destination()))) {
-                checkUnheard(stream);
+        for (DemoSentMessages sent : streams) {
+            if (subscriptions.stream().noneMatch(s -> s.destination().equals(sent.destination()))) {
+                checkUnheard(sent);
             }
         }
         unknownTransactions.forEach(this::checkWhole);
@@ -60,40 +60,40 @@ final class DemoDeliveryVerifier {
     private void checkSubscription(DemoDeliveryLedger.Subscription subscription) {
         Map<Integer, DemoDeliveryCounter> tallies = new HashMap<>();
         boolean isShared = subscription.logs().size() > 1;
-        for (DemoSentMessages stream : streams) {
-            if (stream.destination().equals(subscription.destination())) {
-                tallies.put(stream.id(), new DemoDeliveryCounter(stream, isShared));
+        for (DemoSentMessages sent : streams) {
+            if (sent.destination().equals(subscription.destination())) {
+                tallies.put(sent.id(), new DemoDeliveryCounter(sent, isShared));
             }
         }
         // A requeued message may arrive after its successors, at any consumer; so collect all requeues before checking
         // the order.
-        for (DemoReceivedMessages log : subscription.logs()) {
-            log.read(new ReturnReader(tallies));
+        for (DemoReceivedMessages received : subscription.logs()) {
+            received.read(new ReturnReader(tallies));
         }
-        for (DemoReceivedMessages log : subscription.logs()) {
+        for (DemoReceivedMessages received : subscription.logs()) {
             tallies.values().forEach(DemoDeliveryCounter::beginLog);
-            log.read(new DeliveryReader(subscription, tallies));
+            received.read(new DeliveryReader(subscription, tallies));
         }
         tallies.values().forEach(tally -> checkConfirmed(subscription, tally));
     }
 
     private void checkConfirmed(DemoDeliveryLedger.Subscription subscription, DemoDeliveryCounter tally) {
-        DemoSentMessages stream = tally.stream();
-        for (int sequence = 0; sequence < stream.count(); sequence++) {
+        DemoSentMessages sent = tally.sent();
+        for (int sequence = 0; sequence < sent.count(); sequence++) {
             if (tally.consumedCount(sequence) > 1) {
                 duplicated += tally.consumedCount(sequence) - 1;
-                example("duplicated", subscription, stream.name(sequence));
-            } else if (stream.outcome(sequence) == DemoSendOutcome.CONFIRMED && !tally.mayBeConsumed(sequence)) {
+                example("duplicated", subscription, sent.name(sequence));
+            } else if (sent.outcome(sequence) == DemoSendOutcome.CONFIRMED && !tally.mayBeConsumed(sequence)) {
                 lost++;
-                example("lost", subscription, stream.name(sequence));
+                example("lost", subscription, sent.name(sequence));
             }
-            arrived.get(stream)[sequence] |= tally.mayBeConsumed(sequence);
+            arrived.get(sent)[sequence] |= tally.mayBeConsumed(sequence);
         }
     }
 
-    private void checkUnheard(DemoSentMessages stream) {
-        for (int sequence = 0; sequence < stream.count(); sequence++) {
-            if (stream.outcome(sequence) == DemoSendOutcome.CONFIRMED) {
+    private void checkUnheard(DemoSentMessages sent) {
+        for (int sequence = 0; sequence < sent.count(); sequence++) {
+            if (sent.outcome(sequence) == DemoSendOutcome.CONFIRMED) {
                 lost++;
             }
         }
@@ -101,21 +101,21 @@ final class DemoDeliveryVerifier {
 
     private void checkWhole(List<DemoSentTransaction.Entry> transaction) {
         long arrivedCount = transaction.stream()
-                .filter(entry -> arrived.get(entry.stream())[entry.sequence()])
+                .filter(entry -> arrived.get(entry.sent())[entry.sequence()])
                 .count();
         if (arrivedCount != 0 && arrivedCount != transaction.size()) {
             torn++;
             DemoSentTransaction.Entry first = transaction.get(0);
             addExample("torn: arrived=" + arrivedCount + " sent=" + transaction.size() + " first: "
-                    + first.stream().name(first.sequence()));
+                    + first.sent().name(first.sequence()));
         }
     }
 
     private long countOutcomes(DemoSendOutcome outcome) {
         long count = 0;
-        for (DemoSentMessages stream : streams) {
-            for (int sequence = 0; sequence < stream.count(); sequence++) {
-                count += stream.outcome(sequence) == outcome ? 1 : 0;
+        for (DemoSentMessages sent : streams) {
+            for (int sequence = 0; sequence < sent.count(); sequence++) {
+                count += sent.outcome(sequence) == outcome ? 1 : 0;
             }
         }
         return count;
@@ -134,15 +134,15 @@ final class DemoDeliveryVerifier {
     /** Collects the requeued messages. */
     private record ReturnReader(Map<Integer, DemoDeliveryCounter> tallies) implements DemoReceivedMessages.Reader {
         @Override
-        public void delivery(int stream, int sequence, DemoDeliveryOutcome settlement) {
+        public void delivery(int stream, int sequence, DemoDeliveryOutcome deliveryOutcome) {
             DemoDeliveryCounter tally = tallies.get(stream);
-            if (settlement != DemoDeliveryOutcome.CONSUMED && tally != null && tally.wasSent(sequence)) {
-                tally.addReturn(sequence, settlement);
+            if (deliveryOutcome != DemoDeliveryOutcome.CONSUMED && tally != null && tally.wasSent(sequence)) {
+                tally.addReturn(sequence, deliveryOutcome);
             }
         }
 
         @Override
-        public void settled(DemoDeliveryOutcome settlement) {
+        public void settled(DemoDeliveryOutcome deliveryOutcome) {
             // A return is a return whatever else was settled with it.
         }
     }
@@ -158,16 +158,16 @@ final class DemoDeliveryVerifier {
         }
 
         @Override
-        public void delivery(int stream, int sequence, DemoDeliveryOutcome settlement) {
+        public void delivery(int stream, int sequence, DemoDeliveryOutcome deliveryOutcome) {
             DemoDeliveryCounter tally = tallies.get(stream);
-            consumed += settlement == DemoDeliveryOutcome.CONSUMED ? 1 : 0;
+            consumed += deliveryOutcome == DemoDeliveryOutcome.CONSUMED ? 1 : 0;
             if (tally == null || !tally.wasSent(sequence)) {
                 phantom++;
                 example("never sent", subscription, "stream=" + stream + " sequence=" + sequence);
                 return;
             }
-            String name = tally.stream().name(sequence);
-            if (tally.stream().outcome(sequence) == DemoSendOutcome.ROLLED_BACK) {
+            String name = tally.sent().name(sequence);
+            if (tally.sent().outcome(sequence) == DemoSendOutcome.ROLLED_BACK) {
                 phantom++;
                 example("rolled back", subscription, name);
             }
@@ -175,16 +175,16 @@ final class DemoDeliveryVerifier {
                 reordered++;
                 example("reordered", subscription, name);
             }
-            if (settlement != DemoDeliveryOutcome.CONSUMED && tally.isConsumedHere(sequence)) {
+            if (deliveryOutcome != DemoDeliveryOutcome.CONSUMED && tally.isConsumedHere(sequence)) {
                 duplicated++;
                 example("delivered again", subscription, name);
             }
-            tally.addDelivery(sequence, settlement);
+            tally.addDelivery(sequence, deliveryOutcome);
         }
 
         @Override
-        public void settled(DemoDeliveryOutcome settlement) {
-            if (settlement != DemoDeliveryOutcome.CONSUMED) {
+        public void settled(DemoDeliveryOutcome deliveryOutcome) {
+            if (deliveryOutcome != DemoDeliveryOutcome.CONSUMED) {
                 tallies.values().forEach(DemoDeliveryCounter::endReturn);
             }
         }

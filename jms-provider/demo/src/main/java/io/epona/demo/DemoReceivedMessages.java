@@ -9,10 +9,10 @@ import java.util.Arrays;
 final class DemoReceivedMessages {
     /** Reads a log from its start. */
     interface Reader {
-        void delivery(int stream, int sequence, DemoDeliveryOutcome settlement);
+        void delivery(int stream, int sequence, DemoDeliveryOutcome outcome);
 
         /** The deliveries since the last call were settled together. */
-        void settled(DemoDeliveryOutcome settlement);
+        void settled(DemoDeliveryOutcome outcome);
     }
 
     private static final DemoDeliveryOutcome[] SETTLEMENTS = DemoDeliveryOutcome.values();
@@ -40,11 +40,11 @@ final class DemoReceivedMessages {
     }
 
     /** Ends all open deliveries together. */
-    void settle(DemoDeliveryOutcome settlement) {
+    void settle(DemoDeliveryOutcome outcome) {
         int settledCount = openCount();
-        append(BATCH_END + settlement.ordinal());
+        append(BATCH_END + outcome.ordinal());
         batchStart = count;
-        ledger.countDelivered(settlement == DemoDeliveryOutcome.CONSUMED ? settledCount : 0);
+        ledger.countDelivered(outcome == DemoDeliveryOutcome.CONSUMED ? settledCount : 0);
     }
 
     /** Reads all that was settled; what is still open is read as unknown. */
@@ -55,12 +55,12 @@ final class DemoReceivedMessages {
             while (end < count && entries[end] >= 0) {
                 end++;
             }
-            DemoDeliveryOutcome settlement =
+            DemoDeliveryOutcome outcome =
                     end < count ? SETTLEMENTS[(int) (entries[end] - BATCH_END)] : DemoDeliveryOutcome.UNKNOWN;
             for (int i = start; i < end; i++) {
-                reader.delivery((int) (entries[i] >>> Integer.SIZE), (int) entries[i], settlement);
+                reader.delivery((int) (entries[i] >>> Integer.SIZE), (int) entries[i], outcome);
             }
-            reader.settled(settlement);
+            reader.settled(outcome);
             start = end + 1;
         }
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /** The messages of one transaction, which share one outcome. Confined to the producer's thread. */
 final class DemoSentTransaction {
     /** One message of the batch. */
-    record Entry(DemoSentMessages stream, int sequence) {}
+    record Entry(DemoSentMessages sent, int sequence) {}
 
     private final DemoDeliveryLedger ledger;
     private List<Entry> entries = new ArrayList<>();
@@ -20,16 +20,16 @@ final class DemoSentTransaction {
     }
 
     /** Notes that a message is about to be sent. */
-    int next(DemoSentMessages stream) {
-        int sequence = stream.next();
-        entries.add(new Entry(stream, sequence));
+    int next(DemoSentMessages sent) {
+        int sequence = sent.next();
+        entries.add(new Entry(sent, sequence));
         return sequence;
     }
 
     /** Ends the transaction and begins the next one. */
     void settle(DemoSendOutcome outcome) {
         for (Entry entry : entries) {
-            entry.stream().settle(entry.sequence(), outcome);
+            entry.sent().settle(entry.sequence(), outcome);
         }
         if (outcome == DemoSendOutcome.UNKNOWN) {
             ledger.addUnknown(entries);

@@ -12,13 +12,13 @@ import java.util.function.BooleanSupplier;
 final class DemoTransactedConsumer implements DemoWorkerThread.Job {
     private final DemoWorkload load;
     private final String destination;
-    private final DemoReceivedMessages log;
+    private final DemoReceivedMessages received;
     private int transactionCount;
 
     DemoTransactedConsumer(DemoWorkload load, String destination) {
         this.load = load;
         this.destination = destination;
-        log = load.ledger().log(destination, destination);
+        received = load.ledger().log(destination, destination);
     }
 
     @Override
@@ -30,30 +30,30 @@ final class DemoTransactedConsumer implements DemoWorkerThread.Job {
             while (isRunning.getAsBoolean()) {
                 Message message = consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS);
                 if (message != null) {
-                    load.delivered(log, message);
+                    load.delivered(received, message);
                 }
-                if (log.openCount() == load.batch() || message == null && log.openCount() > 0) {
+                if (received.openCount() == load.batch() || message == null && received.openCount() > 0) {
                     end(session);
                 }
             }
             session.rollback();
-            log.settle(DemoDeliveryOutcome.RETURNED);
+            received.settle(DemoDeliveryOutcome.RETURNED);
         } finally {
-            log.settle(DemoDeliveryOutcome.UNKNOWN);
+            received.settle(DemoDeliveryOutcome.UNKNOWN);
         }
     }
 
     private void end(Session session) throws JMSException {
         if (++transactionCount % DemoWorkload.ROLLBACK_INTERVAL == 0) {
             session.rollback();
-            log.settle(DemoDeliveryOutcome.RETURNED);
+            received.settle(DemoDeliveryOutcome.RETURNED);
             return;
         }
         try {
             session.commit();
-            log.settle(DemoDeliveryOutcome.CONSUMED);
+            received.settle(DemoDeliveryOutcome.CONSUMED);
         } catch (TransactionRolledBackException e) {
-            log.settle(DemoDeliveryOutcome.RETURNED);
+            received.settle(DemoDeliveryOutcome.RETURNED);
         }
     }
 }

@@ -12,12 +12,12 @@ import java.util.function.BooleanSupplier;
 final class DemoTransactedProducer implements DemoWorkerThread.Job {
     private final DemoWorkload load;
     private final List<DemoSentMessages> streams;
-    private final DemoSentTransaction batch;
+    private final DemoSentTransaction transaction;
 
     DemoTransactedProducer(DemoWorkload load, List<DemoSentMessages> streams) {
         this.load = load;
         this.streams = streams;
-        batch = load.ledger().batch();
+        transaction = load.ledger().sentTransaction();
     }
 
     @Override
@@ -34,30 +34,30 @@ final class DemoTransactedProducer implements DemoWorkerThread.Job {
                 end(session, i % DemoWorkload.ROLLBACK_INTERVAL == 0);
             }
         } finally {
-            batch.settle(DemoSendOutcome.UNKNOWN);
+            transaction.settle(DemoSendOutcome.UNKNOWN);
         }
     }
 
-    private void send(Session session, MessageProducer producer, DemoSentMessages stream) throws JMSException {
-        int sequence = batch.next(stream);
+    private void send(Session session, MessageProducer producer, DemoSentMessages sent) throws JMSException {
+        int sequence = transaction.next(sent);
         producer.send(
-                DemoWorkload.destination(session, stream.destination()),
-                load.message(session, stream, sequence, System.nanoTime()));
+                DemoWorkload.destination(session, sent.destination()),
+                load.message(session, sent, sequence, System.nanoTime()));
     }
 
     private void end(Session session, boolean isToRollBack) throws JMSException {
         if (isToRollBack) {
             session.rollback();
-            batch.settle(DemoSendOutcome.ROLLED_BACK);
+            transaction.settle(DemoSendOutcome.ROLLED_BACK);
             return;
         }
         try {
             session.commit();
         } catch (TransactionRolledBackException e) {
-            batch.settle(DemoSendOutcome.ROLLED_BACK);
+            transaction.settle(DemoSendOutcome.ROLLED_BACK);
             return;
         }
-        batch.settle(DemoSendOutcome.CONFIRMED);
+        transaction.settle(DemoSendOutcome.CONFIRMED);
         load.outage().confirmed(System.nanoTime());
     }
 }

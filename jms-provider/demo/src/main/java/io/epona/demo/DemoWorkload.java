@@ -50,12 +50,12 @@ record DemoWorkload(
         return uri.startsWith("topic://") ? session.createTopic(name) : session.createQueue(name);
     }
 
-    Message message(Session session, DemoSentMessages stream, int sequence, long sentNs) throws JMSException {
+    Message message(Session session, DemoSentMessages sent, int sequence, long sentNs) throws JMSException {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(new byte[bodyLength]);
-        message.setIntProperty(STREAM, stream.id());
-        if (stream.isGroup()) {
-            message.setStringProperty("JMSXGroupID", "stream-" + stream.id());
+        message.setIntProperty(STREAM, sent.id());
+        if (sent.isGroup()) {
+            message.setStringProperty("JMSXGroupID", "stream-" + sent.id());
         }
         message.setIntProperty(SEQUENCE, sequence);
         message.setLongProperty(SENT_NS, sentNs);
@@ -63,8 +63,8 @@ record DemoWorkload(
     }
 
     /** Enters a delivery into a consumer's account, where it stays open. */
-    void delivered(DemoReceivedMessages log, Message message) throws JMSException {
-        log.delivered(message.getIntProperty(STREAM), message.getIntProperty(SEQUENCE));
+    void delivered(DemoReceivedMessages received, Message message) throws JMSException {
+        received.delivered(message.getIntProperty(STREAM), message.getIntProperty(SEQUENCE));
         outage.delivered(message.getLongProperty(SENT_NS), System.nanoTime());
     }
 

@@ -26,19 +26,19 @@ public final class FailoverDemo implements Closeable {
     private static final long TICK_MS = 1_000;
 
     private final DemoSettings settings;
-    private final DemoProgressPrinter report;
+    private final DemoProgressPrinter printer;
     private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
     private final DemoOutageTimer outage = new DemoOutageTimer();
     private final DemoSendLatencies latencies = new DemoSendLatencies(outage);
     private final Path directory;
-    private final DemoKillableBroker victim;
+    private final DemoKillableBroker broker;
 
     /** @throws IOException if there is no room for a temporary directory */
     public FailoverDemo(DemoSettings settings, PrintWriter out) throws IOException {
         this.settings = settings;
         directory = Files.createTempDirectory("epona-demo-");
-        report = new DemoProgressPrinter(out, ledger);
-        victim = settings.isCluster()
+        printer = new DemoProgressPrinter(out, ledger);
+        broker = settings.isCluster()
                 ? new DemoBrokerCluster(settings.mainClass(), directory, List.of(), List.of())
                 : new DemoSingleBroker(new DemoBrokerProcess.Launch(
                         settings.mainClass(), directory, FreePortFinder.find(), List.of()));
@@ -51,45 +51,45 @@ public final class FailoverDemo implements Closeable {
      * @throws IOException if no broker becomes ready
      */
     public boolean run() throws IOException, InterruptedException {
-        victim.start();
-        report.begin(settings, victim.describe(), directory);
-        DemoWorkerGroup crew = startCrew(victim.uri());
-        crew.awaitBegun();
-        long partMs = settings.duration().toMillis() / (victim.killCount() + 1);
-        work(crew, partMs);
-        for (int i = 0; i < victim.killCount(); i++) {
+        broker.start();
+        printer.begin(settings, broker.describe(), directory);
+        DemoWorkerGroup workers = startCrew(broker.uri());
+        workers.awaitBegun();
+        long partMs = settings.duration().toMillis() / (broker.killCount() + 1);
+        work(workers, partMs);
+        for (int i = 0; i < broker.killCount(); i++) {
             outage.brokerKilled(System.nanoTime());
-            report.event(victim.kill());
+            printer.event(broker.kill());
             outage.brokerRestarted(System.nanoTime());
-            report.event(victim.restart());
-            ConditionPoller.expect("sendsResume", () -> outage.isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
-            work(crew, partMs);
+            printer.event(broker.restart());
+            ConditionPoller.expect("sendsResume", () -> outage.isOver() || workers.hasFailed(), RESUME_LIMIT_MS);
+            work(workers, partMs);
         }
-        report.event("producers stop, consumers take what is left");
-        crew.stopProducers();
-        report.sendingEnded();
-        crew.drain();
-        crew.stopConsumers();
-        return report(crew);
+        printer.event("producers stop, consumers take what is left");
+        workers.stopProducers();
+        printer.sendingEnded();
+        workers.drain();
+        workers.stopConsumers();
+        return report(workers);
     }
 
     @Override
     public void close() throws IOException {
-        victim.close();
+        broker.close();
         if (settings.isKept()) {
-            report.event("data kept in " + directory);
+            printer.event("data kept in " + directory);
         } else {
             DirectoryTreeOperations.delete(directory);
         }
     }
 
-    private boolean report(DemoWorkerGroup crew) {
-        List<String> failures = new ArrayList<>(crew.failures());
+    private boolean report(DemoWorkerGroup workers) {
+        List<String> failures = new ArrayList<>(workers.failures());
         if (!outage.isOver()) {
             failures.add("clients did not resume: waitedMs=" + RESUME_LIMIT_MS);
         }
         DemoVerificationResult findings = ledger.check();
-        report.end(findings, latencies, outage, failures);
+        printer.end(findings, latencies, outage, failures);
         return findings.isClean() && failures.isEmpty();
     }
 
@@ -97,11 +97,11 @@ public final class FailoverDemo implements Closeable {
         long intervalNs = settings.ratePerSecond() == 0 ? 0 : PRODUCERS * 1_000_000_000L / settings.ratePerSecond();
         DemoWorkload load = new DemoWorkload(
                 new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
-        DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
+        DemoWorkerGroup workers = new DemoWorkerGroup(ledger);
         for (int i = 0; i < QUEUES.size(); i++) {
             String queue = QUEUES.get(i);
             String name = "consumer-" + (i + 1);
-            crew.startConsumer(
+            workers.startConsumer(
                     name,
                     i % 2 == 0
                             ? new DemoAutoAcknowledgeConsumer(load, queue)
@@ -110,18 +110,18 @@ public final class FailoverDemo implements Closeable {
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);
             List<DemoSentMessages> streams = load.streams(name, QUEUES);
-            crew.startProducer(
+            workers.startProducer(
                     name,
                     i % 2 == 0 ? new DemoBlockingProducer(load, streams) : new DemoTransactedProducer(load, streams));
         }
-        return crew;
+        return workers;
     }
 
-    private void work(DemoWorkerGroup crew, long durationMs) throws InterruptedException {
+    private void work(DemoWorkerGroup workers, long durationMs) throws InterruptedException {
         long endNs = System.nanoTime() + durationMs * 1_000_000;
         long remainingMs = durationMs;
-        while (remainingMs > 0 && !ConditionPoller.await(crew::hasFailed, Math.min(TICK_MS, remainingMs))) {
-            report.progress();
+        while (remainingMs > 0 && !ConditionPoller.await(workers::hasFailed, Math.min(TICK_MS, remainingMs))) {
+            printer.progress();
             remainingMs = (endNs - System.nanoTime()) / 1_000_000;
         }
     }

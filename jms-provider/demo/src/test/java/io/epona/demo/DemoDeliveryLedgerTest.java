@@ -12,8 +12,8 @@ class DemoDeliveryLedgerTest {
     private static final String QUEUE = "queue://orders";
 
     private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
-    private final DemoSentMessages stream = ledger.stream("p", QUEUE);
-    private final DemoReceivedMessages log = ledger.log(QUEUE, QUEUE);
+    private final DemoSentMessages sent = ledger.stream("p", QUEUE);
+    private final DemoReceivedMessages received = ledger.log(QUEUE, QUEUE);
 
     @Test
     void shouldBeCleanWhenEachConfirmedMessageArrivedOnceInOrder() {
@@ -70,7 +70,7 @@ class DemoDeliveryLedgerTest {
         DemoReceivedMessages other = ledger.log(QUEUE, QUEUE);
         send(DemoSendOutcome.CONFIRMED, 1);
         receive(DemoDeliveryOutcome.CONSUMED, 0);
-        other.delivered(stream.id(), 0);
+        other.delivered(sent.id(), 0);
         other.settle(DemoDeliveryOutcome.CONSUMED);
 
         assertFaults(0, 1, 0, 0, 0);
@@ -81,7 +81,7 @@ class DemoDeliveryLedgerTest {
         DemoReceivedMessages other = ledger.log(QUEUE, QUEUE);
         send(DemoSendOutcome.CONFIRMED, 1);
         receive(DemoDeliveryOutcome.CONSUMED, 0);
-        other.delivered(stream.id(), 0);
+        other.delivered(sent.id(), 0);
         other.settle(DemoDeliveryOutcome.RETURNED);
 
         assertFaults(0, 0, 0, 0, 0);
@@ -137,7 +137,7 @@ class DemoDeliveryLedgerTest {
         send(DemoSendOutcome.CONFIRMED, 3);
         receive(DemoDeliveryOutcome.RETURNED, 0, 1);
         for (int sequence : new int[] {2, 0, 1}) {
-            other.delivered(stream.id(), sequence);
+            other.delivered(sent.id(), sequence);
             other.settle(DemoDeliveryOutcome.CONSUMED);
         }
 
@@ -150,8 +150,8 @@ class DemoDeliveryLedgerTest {
         send(DemoSendOutcome.CONFIRMED, 2);
         second.settle(second.next(), DemoSendOutcome.CONFIRMED);
         receive(DemoDeliveryOutcome.CONSUMED, 0, 1);
-        log.delivered(second.id(), 0);
-        log.settle(DemoDeliveryOutcome.CONSUMED);
+        received.delivered(second.id(), 0);
+        received.settle(DemoDeliveryOutcome.CONSUMED);
 
         assertFaults(0, 0, 0, 0, 0);
     }
@@ -168,8 +168,8 @@ class DemoDeliveryLedgerTest {
     @Test
     void shouldFlagAMessageThatNobodySent() {
         receive(DemoDeliveryOutcome.CONSUMED, 0);
-        log.delivered(7, 0);
-        log.settle(DemoDeliveryOutcome.CONSUMED);
+        received.delivered(7, 0);
+        received.settle(DemoDeliveryOutcome.CONSUMED);
 
         assertFaults(0, 0, 0, 2, 0);
     }
@@ -178,8 +178,8 @@ class DemoDeliveryLedgerTest {
     void shouldFlagAMessageThatCameFromAnotherDestination() {
         DemoSentMessages elsewhere = ledger.stream("p", "queue://elsewhere");
         elsewhere.next();
-        log.delivered(elsewhere.id(), 0);
-        log.settle(DemoDeliveryOutcome.CONSUMED);
+        received.delivered(elsewhere.id(), 0);
+        received.settle(DemoDeliveryOutcome.CONSUMED);
 
         assertFaults(0, 0, 0, 1, 0);
     }
@@ -235,7 +235,7 @@ class DemoDeliveryLedgerTest {
     @Test
     void shouldTreatUnsettledOperationsAsUnknown() {
         send(DemoSendOutcome.CONFIRMED, 1);
-        log.delivered(stream.id(), 0);
+        received.delivered(sent.id(), 0);
 
         assertFaults(0, 0, 0, 0, 0);
         assertEquals(0, ledger.check().consumed());
@@ -243,26 +243,26 @@ class DemoDeliveryLedgerTest {
 
     private void send(DemoSendOutcome outcome, int count) {
         for (int i = 0; i < count; i++) {
-            stream.settle(stream.next(), outcome);
+            sent.settle(sent.next(), outcome);
         }
     }
 
     private void transact(DemoSendOutcome outcome, int count) {
-        DemoSentTransaction batch = ledger.batch();
+        DemoSentTransaction transaction = ledger.sentTransaction();
         for (int i = 0; i < count; i++) {
-            batch.next(stream);
+            transaction.next(sent);
         }
-        batch.settle(outcome);
+        transaction.settle(outcome);
     }
 
-    private void receive(DemoDeliveryOutcome settlement, int... sequences) {
+    private void receive(DemoDeliveryOutcome deliveryOutcome, int... sequences) {
         for (int sequence : sequences) {
-            log.delivered(stream.id(), sequence);
-            if (settlement == DemoDeliveryOutcome.CONSUMED) {
-                log.settle(settlement);
+            received.delivered(sent.id(), sequence);
+            if (deliveryOutcome == DemoDeliveryOutcome.CONSUMED) {
+                received.settle(deliveryOutcome);
             }
         }
-        log.settle(settlement);
+        received.settle(deliveryOutcome);
     }
 
     private void assertFaults(long lost, long duplicated, long reordered, long phantom, long torn) {

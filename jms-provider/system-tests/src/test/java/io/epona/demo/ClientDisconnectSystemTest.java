@@ -66,27 +66,27 @@ class ClientDisconnectSystemTest {
                 List.of("--config", config.toString()),
                 QuickJvm.options());
         broker = DemoBrokerProcess.start(launch).awaitReady();
-        DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
+        DemoWorkerGroup workers = new DemoWorkerGroup(ledger);
         for (int i = 0; i < CONSUMERS; i++) {
-            crew.startConsumer("consumer-" + i, new DemoTransactedConsumer(newLoad(), QUEUE));
+            workers.startConsumer("consumer-" + i, new DemoTransactedConsumer(newLoad(), QUEUE));
         }
         DemoWorkload sending = newLoad();
-        crew.startProducer("batches", new DemoTransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
+        workers.startProducer("batches", new DemoTransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
         DemoWorkload blocking = newLoad();
-        crew.startProducer(
+        workers.startProducer(
                 "blocking", new DemoBlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
-        crew.awaitBegun();
+        workers.awaitBegun();
 
-        for (int i = 0; i < CUTS && !crew.hasFailed(); i++) {
-            cutOff(crew, proxies.get(random.nextInt(proxies.size())), random.nextInt(5) == 0);
+        for (int i = 0; i < CUTS && !workers.hasFailed(); i++) {
+            cutOff(workers, proxies.get(random.nextInt(proxies.size())), random.nextInt(5) == 0);
         }
 
-        crew.stopProducers();
-        crew.drain();
-        crew.stopConsumers();
+        workers.stopProducers();
+        workers.drain();
+        workers.stopConsumers();
         DemoVerificationResult findings = ledger.check();
-        String state = "seed=" + seed + " " + findings + " failures=" + crew.failures();
-        assertEquals(List.of(), crew.failures(), state);
+        String state = "seed=" + seed + " " + findings + " failures=" + workers.failures();
+        assertEquals(List.of(), workers.failures(), state);
         // Order is not checked: messages prefetched by a lost client may be redelivered after their successors.
         assertEquals(0, findings.lost() + findings.duplicated() + findings.phantom() + findings.torn(), state);
         assertTrue(findings.consumed() > 0, state);
@@ -106,15 +106,15 @@ class ClientDisconnectSystemTest {
                 BATCH);
     }
 
-    private void cutOff(DemoWorkerGroup crew, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
+    private void cutOff(DemoWorkerGroup workers, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
         proxy.leadTo(Ports.next());
         proxy.cut();
         if (isBrokerKilled) {
             broker.kill();
             broker = DemoBrokerProcess.start(launch).awaitReady();
         }
-        ConditionPoller.await(crew::hasFailed, random.nextInt(MAX_CUT_MS));
+        ConditionPoller.await(workers::hasFailed, random.nextInt(MAX_CUT_MS));
         proxy.leadTo(launch.port());
-        ConditionPoller.await(crew::hasFailed, random.nextInt(GRACE_MS));
+        ConditionPoller.await(workers::hasFailed, random.nextInt(GRACE_MS));
     }
 }

@@ -17,13 +17,13 @@ final class DurableListener implements DemoWorkerThread.Job {
 
     private final DemoWorkload load;
     private final String topic;
-    private final DemoReceivedMessages log;
+    private final DemoReceivedMessages received;
     private final AtomicReference<JMSException> failure = new AtomicReference<>();
 
     DurableListener(DemoWorkload load, String topic) {
         this.load = load;
         this.topic = topic;
-        log = load.ledger().log(SUBSCRIPTION, topic);
+        received = load.ledger().log(SUBSCRIPTION, topic);
     }
 
     /** Creates the subscription, so that it gets messages sent from now on. */
@@ -55,8 +55,8 @@ final class DurableListener implements DemoWorkerThread.Job {
 
     private void onMessage(Message message) {
         try {
-            load.delivered(log, message);
-            log.settle(DemoDeliveryOutcome.CONSUMED);
+            load.delivered(received, message);
+            received.settle(DemoDeliveryOutcome.CONSUMED);
         } catch (JMSException e) {
             failure.compareAndSet(null, e);
         }

@@ -71,20 +71,20 @@ class KillSystemTest {
 
     private void kill(int round) throws IOException, InterruptedException {
         DemoWorkload load = newLoad(round * STREAMS_PER_ROUND);
-        DemoWorkerGroup crew = startCrew(load);
-        crew.awaitBegun();
+        DemoWorkerGroup workers = startCrew(load);
+        workers.awaitBegun();
         for (int kill = 0; kill < KILLS_PER_ROUND; kill++) {
-            ConditionPoller.await(crew::hasFailed, random.nextInt(MAX_LOAD_MS));
+            ConditionPoller.await(workers::hasFailed, random.nextInt(MAX_LOAD_MS));
             restartBroker(load.outage());
         }
         broker.awaitReady();
-        ConditionPoller.await(() -> load.outage().isOver() || crew.hasFailed(), RESUME_LIMIT_MS);
-        crew.stopProducers();
-        crew.drain();
-        crew.stopConsumers();
+        ConditionPoller.await(() -> load.outage().isOver() || workers.hasFailed(), RESUME_LIMIT_MS);
+        workers.stopProducers();
+        workers.drain();
+        workers.stopConsumers();
         DemoVerificationResult findings = load.ledger().check();
-        String state = "seed=" + seed + " round=" + round + " " + findings + " failures=" + crew.failures();
-        assertEquals(List.of(), crew.failures(), state);
+        String state = "seed=" + seed + " round=" + round + " " + findings + " failures=" + workers.failures();
+        assertEquals(List.of(), workers.failures(), state);
         assertTrue(findings.isClean(), state);
         assertTrue(load.outage().isOver(), () -> "nothing confirmed or delivered after the restart: " + state);
     }
@@ -114,17 +114,17 @@ class KillSystemTest {
     }
 
     private static DemoWorkerGroup startCrew(DemoWorkload load) {
-        DemoWorkerGroup crew = new DemoWorkerGroup(load.ledger());
-        crew.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, FIRST));
-        crew.startConsumer("transacted", new DemoTransactedConsumer(load, SECOND));
-        crew.startConsumer("durable", new DurableListener(load, NEWS));
-        crew.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, GROUPS));
-        crew.startConsumer("group-2", new DemoTransactedConsumer(load, GROUPS));
+        DemoWorkerGroup workers = new DemoWorkerGroup(load.ledger());
+        workers.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, FIRST));
+        workers.startConsumer("transacted", new DemoTransactedConsumer(load, SECOND));
+        workers.startConsumer("durable", new DurableListener(load, NEWS));
+        workers.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, GROUPS));
+        workers.startConsumer("group-2", new DemoTransactedConsumer(load, GROUPS));
         List<String> all = List.of(FIRST, SECOND, GROUPS, NEWS);
-        crew.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", all)));
+        workers.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", all)));
         List<String> queues = List.of(FIRST, SECOND);
-        crew.startProducer("batches-1", new DemoTransactedProducer(load, load.streams("batches-1", queues)));
-        crew.startProducer("batches-2", new DemoTransactedProducer(load, load.streams("batches-2", all)));
-        return crew;
+        workers.startProducer("batches-1", new DemoTransactedProducer(load, load.streams("batches-1", queues)));
+        workers.startProducer("batches-2", new DemoTransactedProducer(load, load.streams("batches-2", all)));
+        return workers;
     }
 }

@@ -22,7 +22,7 @@ public final class LedgerLoad implements AutoCloseable {
     private static final int PROGRESS = 3 * BATCH;
 
     private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
-    private final DemoWorkerGroup crew = new DemoWorkerGroup(ledger);
+    private final DemoWorkerGroup workers = new DemoWorkerGroup(ledger);
     private final AtomicLong longestPauseNs = new AtomicLong();
 
     /** Returns when all workers are connected. The names of their queues start with the prefix. */
@@ -33,14 +33,14 @@ public final class LedgerLoad implements AutoCloseable {
         List<String> queues = Stream.of("auto", "transacted", "groups")
                 .map(name -> "queue://" + prefix + name)
                 .toList();
-        crew.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, queues.get(0)));
-        crew.startConsumer("transacted", new DemoTransactedConsumer(load, queues.get(1)));
-        crew.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, queues.get(2)));
-        crew.startConsumer("group-2", new DemoTransactedConsumer(load, queues.get(2)));
-        crew.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", queues)));
-        crew.startProducer("batches", new DemoTransactedProducer(load, load.streams("batches", queues)));
-        crew.startProducer("pauses", this::measurePauses);
-        crew.awaitBegun();
+        workers.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, queues.get(0)));
+        workers.startConsumer("transacted", new DemoTransactedConsumer(load, queues.get(1)));
+        workers.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, queues.get(2)));
+        workers.startConsumer("group-2", new DemoTransactedConsumer(load, queues.get(2)));
+        workers.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", queues)));
+        workers.startProducer("batches", new DemoTransactedProducer(load, load.streams("batches", queues)));
+        workers.startProducer("pauses", this::measurePauses);
+        workers.awaitBegun();
     }
 
     private void measurePauses(BooleanSupplier isRunning) {
@@ -67,7 +67,7 @@ public final class LedgerLoad implements AutoCloseable {
         long confirmed = ledger.confirmedCount();
         long consumed = ledger.consumedCount();
         return () -> {
-            assertEquals(List.of(), crew.failures(), "clients have failed");
+            assertEquals(List.of(), workers.failures(), "clients have failed");
             return ledger.confirmedCount() > confirmed + PROGRESS && ledger.consumedCount() > consumed + PROGRESS;
         };
     }
@@ -78,11 +78,11 @@ public final class LedgerLoad implements AutoCloseable {
      * @return the number of confirmed messages
      */
     public long finish() throws InterruptedException {
-        crew.stopProducers();
-        crew.drain();
-        crew.stopConsumers();
+        workers.stopProducers();
+        workers.drain();
+        workers.stopConsumers();
         DemoVerificationResult findings = ledger.check();
-        assertEquals(List.of(), crew.failures(), () -> "clients have failed: " + findings);
+        assertEquals(List.of(), workers.failures(), () -> "clients have failed: " + findings);
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + findings);
         return findings.confirmed();
     }
@@ -91,8 +91,8 @@ public final class LedgerLoad implements AutoCloseable {
     @Override
     public void close() {
         try {
-            crew.stopProducers();
-            crew.stopConsumers();
+            workers.stopProducers();
+            workers.stopConsumers();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class FileSystemDirectory implements StorageDirectory {
     private final Path directory;
     private final FileAttribute<?>[] newFileAttributes;
-    private final DurableFileOperations entries = new DurableFileOperations();
+    private final DurableFileOperations operations = new DurableFileOperations();
 
     /** The directory must exist. */
     public FileSystemDirectory(Path directory) {
@@ -69,7 +69,7 @@ public final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public void sync() throws IOException {
-        entries.sync(directory);
+        operations.sync(directory);
     }
 
     @Override

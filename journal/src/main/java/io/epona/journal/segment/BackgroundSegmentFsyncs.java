@@ -19,8 +19,8 @@ public final class BackgroundSegmentFsyncs {
     /** How many finished segments may await their fsync. More would delay the next fsync that a client waits for. */
     private static final int FINISHED_LIMIT = 2;
 
-    private final StorageDirectory disk;
-    private final JournalThreading scheduling;
+    private final StorageDirectory directory;
+    private final JournalThreading threading;
     private final Runnable poll;
     /** Finished segments that are not synced, oldest first. */
     private final ConcurrentLinkedDeque<FinishedSegment> finished = new ConcurrentLinkedDeque<>();
@@ -42,9 +42,9 @@ public final class BackgroundSegmentFsyncs {
     }
 
     /** @param poll runs one step of the pipeline if it has no thread */
-    public BackgroundSegmentFsyncs(StorageDirectory disk, JournalThreading scheduling, Runnable poll) {
-        this.disk = disk;
-        this.scheduling = scheduling;
+    public BackgroundSegmentFsyncs(StorageDirectory directory, JournalThreading threading, Runnable poll) {
+        this.directory = directory;
+        this.threading = threading;
         this.poll = poll;
     }
 
@@ -125,15 +125,15 @@ public final class BackgroundSegmentFsyncs {
     }
 
     private void await(CompletableFuture<Void> done) throws IOException {
-        while (!scheduling.isThreaded() && !done.isDone()) {
+        while (!threading.isThreaded() && !done.isDone()) {
             poll.run();
         }
         try {
             done.get();
         } catch (ExecutionException e) {
-            throw new IOException("cannot sync a segment: directory=" + disk, e.getCause());
+            throw new IOException("cannot sync a segment: directory=" + directory, e.getCause());
         } catch (InterruptedException e) {
-            throw new IOException("interrupted while waiting for a segment's fsync: directory=" + disk, e);
+            throw new IOException("interrupted while waiting for a segment's fsync: directory=" + directory, e);
         }
     }
 }

@@ -40,10 +40,10 @@ public final class DiskFullSegmentReserve {
     private static final int ZEROS_LENGTH = 128 * 1024;
     private static final int MARGIN_FRACTION = 8;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final int segmentLength;
     private final SpareSegmentPool pool;
-    private final JournalThreading scheduling;
+    private final JournalThreading threading;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
     private DiskFile filling;
     private int filledLength;
@@ -59,15 +59,15 @@ public final class DiskFullSegmentReserve {
 
     /** @param isWholeFileLeft whether recovery left a full-size {@link #PREPARED_FILE} */
     public DiskFullSegmentReserve(
-            StorageDirectory disk,
+            StorageDirectory directory,
             int segmentLength,
             SpareSegmentPool pool,
             boolean isWholeFileLeft,
-            JournalThreading scheduling) {
-        this.scheduling = scheduling;
-        incompleteAtNs = scheduling.nanoTime() - FILL_DELAY_NS;
+            JournalThreading threading) {
+        this.threading = threading;
+        incompleteAtNs = threading.nanoTime() - FILL_DELAY_NS;
         this.isWholeFileLeft = isWholeFileLeft;
-        this.disk = disk;
+        this.directory = directory;
         this.segmentLength = segmentLength;
         this.pool = pool;
         isFull = pool.count() <= COUNT && !hasRoom(1);
@@ -90,9 +90,9 @@ public final class DiskFullSegmentReserve {
     /** Whether the disk has space for this many bytes plus another segment. Any thread. */
     public boolean hasRoomFor(long length) {
         try {
-            return disk.usableSpace() >= length + requiredSpace();
+            return directory.usableSpace() >= length + requiredSpace();
         } catch (IOException e) {
-            LOGGER.warn("cannot determine free disk space: directory={}", disk, e);
+            LOGGER.warn("cannot determine free disk space: directory={}", directory, e);
             return true;
         }
     }
@@ -125,7 +125,7 @@ public final class DiskFullSegmentReserve {
             if (!isFull) {
                 LOGGER.warn(
                         "segment cannot be prepared: directory={} length={} filledLength={}",
-                        disk,
+                        directory,
                         segmentLength,
                         filledLength,
                         e);
@@ -144,7 +144,7 @@ public final class DiskFullSegmentReserve {
         int count = pool.count();
         isComplete = count >= COUNT;
         if (wasComplete && !isComplete) {
-            incompleteAtNs = scheduling.nanoTime();
+            incompleteAtNs = threading.nanoTime();
         }
         setFull(count <= COUNT && !hasRoom(1));
         if (isFull && !isWholeFileLeft) {
@@ -154,7 +154,7 @@ public final class DiskFullSegmentReserve {
         if (isComplete) {
             return isFull ? RETRY_NS : NOTHING_TO_DO;
         }
-        return count == 0 ? 0 : Math.max(0, incompleteAtNs + FILL_DELAY_NS - scheduling.nanoTime());
+        return count == 0 ? 0 : Math.max(0, incompleteAtNs + FILL_DELAY_NS - threading.nanoTime());
     }
 
     /** The usable space does not reflect quotas and reserved blocks. */
@@ -167,9 +167,9 @@ public final class DiskFullSegmentReserve {
         if (isNowFull != isFull) {
             isFull = isNowFull;
             if (isNowFull) {
-                LOGGER.warn("disk is full: directory={} spares={} required={}", disk, pool.count(), requiredSpace());
+                LOGGER.warn("disk is full: directory={} spares={} required={}", directory, pool.count(), requiredSpace());
             } else {
-                LOGGER.info("disk has room again: directory={} spares={}", disk, pool.count());
+                LOGGER.info("disk has room again: directory={} spares={}", directory, pool.count());
             }
         }
     }
@@ -177,7 +177,7 @@ public final class DiskFullSegmentReserve {
     /** Writes and syncs zeros, so that later fsyncs of the file need not update metadata. */
     private void fill() throws IOException {
         if (filling == null) {
-            filling = disk.open(PREPARED_FILE);
+            filling = directory.open(PREPARED_FILE);
             filledLength = 0;
         }
         int end = Math.min(filledLength + STEP_LENGTH, segmentLength);
@@ -193,8 +193,8 @@ public final class DiskFullSegmentReserve {
             filling = null;
             isWholeFileLeft = false;
             String name = pool.nextName();
-            disk.rename(PREPARED_FILE, name);
-            disk.sync();
+            directory.rename(PREPARED_FILE, name);
+            directory.sync();
             pool.add(new SpareSegmentPool.Spare(name, SegmentHeader.NO_FORMER));
             lastFailure = null;
         }
@@ -216,7 +216,7 @@ public final class DiskFullSegmentReserve {
                 filling = null;
             }
         } catch (IOException e) {
-            LOGGER.warn("prepared segment cannot be closed: directory={} file={}", disk, PREPARED_FILE, e);
+            LOGGER.warn("prepared segment cannot be closed: directory={} file={}", directory, PREPARED_FILE, e);
         }
     }
 
@@ -225,11 +225,11 @@ public final class DiskFullSegmentReserve {
         closeFile();
         isWholeFileLeft = false;
         try {
-            if (disk.list().contains(PREPARED_FILE)) {
-                disk.delete(PREPARED_FILE);
+            if (directory.list().contains(PREPARED_FILE)) {
+                directory.delete(PREPARED_FILE);
             }
         } catch (IOException e) {
-            LOGGER.warn("prepared segment cannot be deleted: directory={} file={}", disk, PREPARED_FILE, e);
+            LOGGER.warn("prepared segment cannot be deleted: directory={} file={}", directory, PREPARED_FILE, e);
         }
     }
 }

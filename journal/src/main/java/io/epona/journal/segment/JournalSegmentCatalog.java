@@ -17,15 +17,15 @@ public final class JournalSegmentCatalog implements Closeable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalSegmentCatalog.class);
     private static final int OPEN_LIMIT = 64;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final OpenFile[] open = new OpenFile[OPEN_LIMIT];
     private Segment[] segments = new Segment[16];
     private int count;
     private long useCount;
     private long liveLength;
 
-    public JournalSegmentCatalog(StorageDirectory disk) {
-        this.disk = disk;
+    public JournalSegmentCatalog(StorageDirectory directory) {
+        this.directory = directory;
     }
 
     /**
@@ -178,7 +178,7 @@ public final class JournalSegmentCatalog implements Closeable {
         long base = segments[index].base;
         if (file == null || file.base != base) {
             close(slot);
-            file = new OpenFile(base, disk.openToRead(SegmentHeader.fileName(base)));
+            file = new OpenFile(base, directory.openToRead(SegmentHeader.fileName(base)));
             open[slot] = file;
         }
         file.lastUse = ++useCount;
@@ -207,7 +207,7 @@ public final class JournalSegmentCatalog implements Closeable {
         try {
             close(slot);
         } catch (IOException e) {
-            LOGGER.warn("segment cannot be closed: directory={}", disk, e);
+            LOGGER.warn("segment cannot be closed: directory={}", directory, e);
         }
     }
 

@@ -31,12 +31,12 @@ public final class JournalSegmentRecycler {
      */
     private static final int SURPLUS_LIMIT = 3;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final int segmentLength;
     private final int spareSegments;
     private final SpareSegmentPool pool;
     private final LongConsumer syncRequest;
-    private final JournalThreading scheduling;
+    private final JournalThreading threading;
     private final ArrayDeque<DroppedSegment> waiting = new ArrayDeque<>();
     /** Whether the oldest waiting segment is renamed or deleted, but the directory is not synced yet. */
     private boolean isRenamed;
@@ -51,14 +51,14 @@ public final class JournalSegmentRecycler {
 
     /** @param syncRequest requests an fsync of the log up to a position */
     public JournalSegmentRecycler(
-            StorageDirectory disk,
+            StorageDirectory directory,
             int segmentLength,
             int spareSegments,
             SpareSegmentPool pool,
             LongConsumer syncRequest,
-            JournalThreading scheduling) {
-        this.scheduling = scheduling;
-        this.disk = disk;
+            JournalThreading threading) {
+        this.threading = threading;
+        this.directory = directory;
         this.segmentLength = segmentLength;
         this.spareSegments = spareSegments;
         this.pool = pool;
@@ -146,7 +146,7 @@ public final class JournalSegmentRecycler {
 
     /** How much longer the oldest segment may wait. */
     private long remainingDelayNs() {
-        return waiting.peek().droppedAtNs + DELAY_NS - scheduling.nanoTime();
+        return waiting.peek().droppedAtNs + DELAY_NS - threading.nanoTime();
     }
 
     /** Logs once per segment, however often it is retried. */
@@ -155,7 +155,7 @@ public final class JournalSegmentRecycler {
             warnedBase = segment.base;
             LOGGER.warn(
                     "segment cannot be dropped, will try again: directory={} segment={}",
-                    disk,
+                    directory,
                     SegmentHeader.fileName(segment.base),
                     cause);
         }
@@ -165,13 +165,13 @@ public final class JournalSegmentRecycler {
         if (!isRenamed) {
             spareName = isKept(segment) ? pool.nextName() : null;
             if (spareName != null) {
-                disk.rename(SegmentHeader.fileName(segment.base), spareName);
+                directory.rename(SegmentHeader.fileName(segment.base), spareName);
             } else {
-                disk.delete(SegmentHeader.fileName(segment.base));
+                directory.delete(SegmentHeader.fileName(segment.base));
             }
             isRenamed = true;
         }
-        disk.sync();
+        directory.sync();
         isRenamed = false;
         if (spareName != null) {
             recycle(segment);
@@ -186,18 +186,18 @@ public final class JournalSegmentRecycler {
     }
 
     private void recycle(DroppedSegment segment) throws IOException {
-        try (DiskFile file = disk.open(spareName)) {
+        try (DiskFile file = directory.open(spareName)) {
             // The rest may be sparse, and a spare must be fully allocated. This also erases data from an earlier use.
             clear(file, (int) (segment.recordEnd - segment.base), segment.length);
         } catch (IOException e) {
-            LOGGER.warn("spare segment cannot be written: directory={} file={}", disk, spareName, e);
-            disk.delete(spareName);
+            LOGGER.warn("spare segment cannot be written: directory={} file={}", directory, spareName, e);
+            directory.delete(spareName);
             return;
         }
         pool.add(new SpareSegmentPool.Spare(spareName, segment.base));
         SpareSegmentPool.Spare surplus = pool.takeSurplus(Math.max(spareSegments, DiskFullSegmentReserve.COUNT));
         if (surplus != null) {
-            disk.delete(surplus.name());
+            directory.delete(surplus.name());
         }
     }
 

@@ -37,12 +37,12 @@ public final class SpareSegmentPool {
      *
      * @param journalId spares of another journal are ignored
      */
-    public static List<Spare> find(StorageDirectory disk, int segmentLength, long journalId) throws IOException {
+    public static List<Spare> find(StorageDirectory directory, int segmentLength, long journalId) throws IOException {
         List<Spare> found = new ArrayList<>();
         for (String name :
-                disk.list().stream().filter(SpareSegmentPool::isFileName).toList()) {
+                directory.list().stream().filter(SpareSegmentPool::isFileName).toList()) {
             byte[] bytes = new byte[SegmentHeader.MAX_LENGTH];
-            try (DiskFile file = disk.openToRead(name)) {
+            try (DiskFile file = directory.openToRead(name)) {
                 file.read(0, ByteBuffer.wrap(bytes));
                 if (file.length() != segmentLength) {
                     continue;

@@ -11,16 +11,16 @@ public final class TruncatedJournalDataBackup {
     private static final String SUFFIX = ".set-aside";
     private static final int COPY_LENGTH = 1024 * 1024;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
 
-    public TruncatedJournalDataBackup(StorageDirectory disk) {
-        this.disk = disk;
+    public TruncatedJournalDataBackup(StorageDirectory directory) {
+        this.directory = directory;
     }
 
     /** Takes a whole file out of the log. */
     public void rename(String name) throws IOException {
-        disk.rename(name, freeName(name));
-        disk.sync();
+        directory.rename(name, freeName(name));
+        directory.sync();
     }
 
     /**
@@ -30,7 +30,7 @@ public final class TruncatedJournalDataBackup {
      */
     public String copy(DiskFile file, String name, long offset, long length) throws IOException {
         String copyName = freeName(String.format("%s.%08x", name, offset));
-        try (DiskFile copy = disk.open(copyName)) {
+        try (DiskFile copy = directory.open(copyName)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(COPY_LENGTH, length));
             for (long done = 0; done < length; done += bytes.capacity()) {
                 bytes.clear().limit((int) Math.min(bytes.capacity(), length - done));
@@ -39,12 +39,12 @@ public final class TruncatedJournalDataBackup {
             }
             copy.force();
         }
-        disk.sync();
+        directory.sync();
         return copyName;
     }
 
     private String freeName(String stem) throws IOException {
-        List<String> names = disk.list();
+        List<String> names = directory.list();
         String name = stem + SUFFIX;
         for (int i = 1; names.contains(name); i++) {
             name = stem + "." + i + SUFFIX;

@@ -19,7 +19,7 @@ class DurableFileOperationsTest {
     Path temporary;
 
     private final List<Path> synced = new ArrayList<>();
-    private final DurableFileOperations entries = new DurableFileOperations(synced::add);
+    private final DurableFileOperations operations = new DurableFileOperations(synced::add);
     private Path root;
 
     @BeforeEach
@@ -29,7 +29,7 @@ class DurableFileOperationsTest {
 
     @Test
     void shouldSyncTheParentOfEachNewDirectory() throws Exception {
-        entries.create(root.resolve("a/b/c"));
+        operations.create(root.resolve("a/b/c"));
 
         assertTrue(Files.isDirectory(root.resolve("a/b/c")));
         assertEquals(List.of(root.resolve("a/b"), root.resolve("a"), root), synced.subList(0, 3));
@@ -39,7 +39,7 @@ class DurableFileOperationsTest {
     void shouldSyncTheParentOfADirectoryLeftByAKilledStart() throws Exception {
         Files.createDirectories(root.resolve("a/b"));
 
-        entries.create(root.resolve("a/b"));
+        operations.create(root.resolve("a/b"));
 
         assertEquals(List.of(root.resolve("a"), root), synced.subList(0, 2));
     }
@@ -76,7 +76,7 @@ class DurableFileOperationsTest {
     void shouldSyncADirectoryBeforeARenameAndItsParentAfter() throws Exception {
         Path unfinished = Files.createDirectory(root.resolve("unfinished"));
 
-        entries.rename(unfinished, root.resolve("journal"));
+        operations.rename(unfinished, root.resolve("journal"));
 
         assertEquals(List.of(unfinished, root), synced);
         assertTrue(Files.isDirectory(root.resolve("journal")));

@@ -63,7 +63,7 @@ final class BenchmarkRunner {
         int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         BenchmarkProgressListener all = tick -> {
             usage.onTick(tick);
-            watchers.forEach(watcher -> watcher.onTick(tick));
+            watchers.forEach(listener -> listener.onTick(tick));
         };
         BenchmarkRawMeasurements outcome = workload.cutIntervalS() == 0
                 ? runLoad(target.driver(workload), workload, number, all)
@@ -75,10 +75,10 @@ final class BenchmarkRunner {
                 target.describe(),
                 workload.toMap(),
                 machine,
-                outcome.rates(),
+                outcome.throughput(),
                 LatencySummary.of(outcome.sends()),
                 LatencySummary.of(outcome.deliveries()),
-                outcome.verification(),
+                outcome.deliveryCheck(),
                 usage.toMap(),
                 outcome.warmUp(),
                 outcome.cpu(),
@@ -99,9 +99,9 @@ final class BenchmarkRunner {
     }
 
     private BenchmarkRawMeasurements runLoad(
-            BenchmarkDriver driver, BenchmarkWorkload workload, int number, BenchmarkProgressListener watcher)
+            BenchmarkDriver driver, BenchmarkWorkload workload, int number, BenchmarkProgressListener listener)
             throws Exception {
-        BenchmarkLoadRun run = new BenchmarkLoadRun(driver, workload, number, target.processes(), watcher);
+        BenchmarkLoadRun run = new BenchmarkLoadRun(driver, workload, number, target.processes(), listener);
         if (workload.probeRatePerS() == 0) {
             return run.run();
         }
@@ -110,13 +110,13 @@ final class BenchmarkRunner {
     }
 
     private BenchmarkRawMeasurements runWithCuts(
-            BenchmarkWorkload workload, int number, BenchmarkProgressListener watcher) throws Exception {
+            BenchmarkWorkload workload, int number, BenchmarkProgressListener listener) throws Exception {
         try (BenchmarkProxiedConnections detours = target.proxiedConnections()) {
             BenchmarkDisconnectInjector cutter =
                     new BenchmarkDisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
             BenchmarkDriver driver = new JmsBenchmarkDriver(target.connector(false)::connect, detours::connect);
             return runLoad(driver, workload, number, tick -> {
-                watcher.onTick(tick);
+                listener.onTick(tick);
                 cutter.onTick(tick);
             });
         }

@@ -70,8 +70,8 @@ final class BenchmarkSeriesCommand implements Callable<Integer> {
                 result.writeTo(file);
                 spec.commandLine().getOut().println(BenchmarkTextReport.text(result) + "result: " + file);
                 spec.commandLine().getOut().flush();
-                if (!workload.sending().isOpenLoop()) {
-                    closedLoopPerS = result.rates().receivedPerS() / workload.deliveriesPerMessage();
+                if (!workload.producerSettings().isOpenLoop()) {
+                    closedLoopPerS = result.throughput().receivedPerS() / workload.deliveriesPerMessage();
                 }
                 exitCode = exitCode == PerfExitCode.DONE ? PerfExitCode.of(result) : exitCode;
             }
@@ -84,7 +84,7 @@ final class BenchmarkSeriesCommand implements Callable<Integer> {
         List<BenchmarkWorkload> workloads = new ArrayList<>();
         for (String options : steps.values()) {
             if (RELATIVE_RATE.matcher(options).find()
-                    && workloads.stream().allMatch(earlier -> earlier.sending().isOpenLoop())) {
+                    && workloads.stream().allMatch(earlier -> earlier.producerSettings().isOpenLoop())) {
                 throw new PerfCommandException(
                         PerfExitCode.USAGE,
                         "a rate in percent needs an earlier closed-loop step: step=" + options,

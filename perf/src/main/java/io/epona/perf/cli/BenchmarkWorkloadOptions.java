@@ -204,7 +204,7 @@ final class BenchmarkWorkloadOptions {
                     new BenchmarkDestinationSettings(isTopic, places),
                     new BenchmarkMessageSettings(
                             MessageSizeDistribution.parse(size), priorities, groups, customers, body),
-                    span(),
+                    durations(),
                     isXa,
                     cutIntervalS,
                     probeRate);
@@ -213,7 +213,7 @@ final class BenchmarkWorkloadOptions {
         }
     }
 
-    private BenchmarkDurationSettings span() {
+    private BenchmarkDurationSettings durations() {
         double leastS = warmupS != null ? warmupS : maxWarmupS != null ? Math.min(WARMUP_S, maxWarmupS) : WARMUP_S;
         double mostS = maxWarmupS != null ? maxWarmupS : warmupS != null || messages > 0 ? leastS : MAX_WARMUP_S;
         return new BenchmarkDurationSettings(ms(leastS), ms(mostS), ms(durationS), messages, isBacklog, ms(drainS));

@@ -57,19 +57,19 @@ final class CountFsyncsCommand implements Callable<Integer> {
                             table,
                             node,
                             traces.get(node).stop(),
-                            outcome.verification().sent());
+                            outcome.deliveryCheck().sent());
                 }
             } finally {
                 for (FsyncSyscallCounter trace : traces) {
                     trace.close();
                 }
             }
-            long sent = outcome.verification().sent();
+            long sent = outcome.deliveryCheck().sent();
             spec.commandLine().getOut().println(opened.name() + ": " + sent + " messages");
             spec.commandLine().getOut().print(table.text());
-            spec.commandLine().getOut().println(outcome.verification().text());
+            spec.commandLine().getOut().println(outcome.deliveryCheck().text());
             spec.commandLine().getOut().flush();
-            return outcome.verification().isGood() ? PerfExitCode.DONE : PerfExitCode.NOT_VERIFIED;
+            return outcome.deliveryCheck().isGood() ? PerfExitCode.DONE : PerfExitCode.NOT_VERIFIED;
         }
     }
 

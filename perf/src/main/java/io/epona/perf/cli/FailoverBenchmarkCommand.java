@@ -107,7 +107,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
                 BenchmarkResult result = measurement.run(work, opened.name(), List.of(killer::onTick));
                 done.add(new Round(killer.sentPerS, result));
                 show(done.get(done.size() - 1));
-                if (!result.verification().isGood()) {
+                if (!result.deliveryCheck().isGood()) {
                     return PerfExitCode.NOT_VERIFIED;
                 }
                 broker.restartNode(killer.killed);
@@ -166,7 +166,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
         print("sent before " + BenchmarkNumberFormat.rate(round.sentPerS()) + "/s, longest send "
                 + BenchmarkNumberFormat.ms(round.longestSendNs())
                 + " ms, longest end-to-end " + BenchmarkNumberFormat.ms(round.longestDeliveryNs()) + " ms, "
-                + round.result().verification().text());
+                + round.result().deliveryCheck().text());
     }
 
     private void print(String line) {

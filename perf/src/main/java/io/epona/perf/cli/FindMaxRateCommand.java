@@ -86,7 +86,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
     }
 
     private double start() throws PerfCommandException {
-        double asked = workload.toWorkload().sending().ratePerS();
+        double asked = workload.toWorkload().producerSettings().ratePerS();
         return asked > 0 ? asked : DEFAULT_START;
     }
 
@@ -101,7 +101,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
     private List<String> row(double rate, BenchmarkResult result, boolean isGood) {
         return List.of(
                 BenchmarkNumberFormat.rate(rate),
-                BenchmarkNumberFormat.rate(result.rates().sentPerS()),
+                BenchmarkNumberFormat.rate(result.throughput().sentPerS()),
                 BenchmarkNumberFormat.ms(bounded(result).p50Ns()),
                 BenchmarkNumberFormat.ms(bounded(result).p99Ns()),
                 isGood ? "" : result.mark().isEmpty() ? "TOO SLOW" : result.mark());

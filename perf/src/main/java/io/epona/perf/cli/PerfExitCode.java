@@ -18,9 +18,9 @@ final class PerfExitCode {
 
     /** The exit code of a run that completed. */
     static int of(BenchmarkResult result) {
-        if (!result.verification().isGood()) {
+        if (!result.deliveryCheck().isGood()) {
             return NOT_VERIFIED;
         }
-        return result.rates().isMissed() ? MISSED_RATE : DONE;
+        return result.throughput().isMissed() ? MISSED_RATE : DONE;
     }
 }

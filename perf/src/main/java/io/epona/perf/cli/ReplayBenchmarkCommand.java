@@ -109,7 +109,7 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
             add(figures, "send", alone.sends(), beside.sends());
             add(figures, "end to end", alone.deliveries(), beside.deliveries());
             output.report("epona-perf-replay/1", spec, figures, opened.describe(), target.data());
-            return alone.rates().isMissed() || beside.rates().isMissed() ? PerfExitCode.MISSED_RATE : PerfExitCode.DONE;
+            return alone.throughput().isMissed() || beside.throughput().isMissed() ? PerfExitCode.MISSED_RATE : PerfExitCode.DONE;
         }
     }
 

@@ -22,13 +22,13 @@ final class BenchmarkBodyPool {
     private final byte[] pool;
     private final long stride;
 
-    BenchmarkBodyPool(BenchmarkMessageSettings content) {
-        int largest = content.sizes().largest();
+    BenchmarkBodyPool(BenchmarkMessageSettings messageSettings) {
+        int largest = messageSettings.sizes().largest();
         pool = new byte[OFFSETS + largest];
         // An odd stride visits every offset before it repeats one.
         stride = largest | 1;
         SplittableRandom random = new SplittableRandom(SEED);
-        if (content.body() == BodyContent.RANDOM) {
+        if (messageSettings.body() == BodyContent.RANDOM) {
             random.nextBytes(pool);
         } else {
             fillWithText(random);

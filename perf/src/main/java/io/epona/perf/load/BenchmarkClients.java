@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 /** All producers and consumers of a run, with their send and receive records. Confined to the run's thread. */
 final class BenchmarkClients implements AutoCloseable {
     private final BenchmarkDriver driver;
-    private final BenchmarkRunContext scope;
-    private final BenchmarkErrorCollector faults;
+    private final BenchmarkRunContext context;
+    private final BenchmarkErrorCollector errors;
     private final BenchmarkBodyPool bodies;
     private final List<BenchmarkSendLedger> ledgers;
     private final List<BenchmarkReceiveLedger> receipts;
@@ -22,38 +22,38 @@ final class BenchmarkClients implements AutoCloseable {
     /** Closed in this order. */
     private final List<AutoCloseable> resources = new ArrayList<>();
 
-    BenchmarkClients(BenchmarkDriver driver, BenchmarkRunContext scope, BenchmarkErrorCollector faults) {
+    BenchmarkClients(BenchmarkDriver driver, BenchmarkRunContext context, BenchmarkErrorCollector errors) {
         this.driver = driver;
-        this.scope = scope;
-        this.faults = faults;
-        BenchmarkWorkload workload = scope.workload();
-        bodies = new BenchmarkBodyPool(workload.content());
-        int count = workload.sending().producers();
+        this.context = context;
+        this.errors = errors;
+        BenchmarkWorkload workload = context.workload();
+        bodies = new BenchmarkBodyPool(workload.messageSettings());
+        int count = workload.producerSettings().producers();
         ledgers = IntStream.range(0, count)
                 .mapToObj(i -> new BenchmarkSendLedger())
                 .toList();
         receipts = IntStream.range(0, workload.consuming().consumers())
                 .mapToObj(i ->
-                        new BenchmarkReceiveLedger(new BenchmarkMessagePlan(workload), scope.selectedPartOf(i), count))
+                        new BenchmarkReceiveLedger(new BenchmarkMessagePlan(workload), context.selectedPartOf(i), count))
                 .toList();
     }
 
     void createDestinations() throws Exception {
-        driver.createDestinations(scope);
-        resources.add(() -> driver.deleteDestinations(scope));
+        driver.createDestinations(context);
+        resources.add(() -> driver.deleteDestinations(context));
     }
 
     /** Opens all producers without starting them. */
-    void openProducers(BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter flow) throws Exception {
+    void openProducers(BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter limiter) throws Exception {
         for (int number = 0; number < ledgers.size(); number++) {
-            BenchmarkDriverProducer client = driver.openProducer(scope, e -> faults.add("connection", e));
+            BenchmarkDriverProducer client = driver.openProducer(context, e -> errors.add("connection", e));
             resources.add(0, client::close);
             producers.add(BenchmarkProducer.of(
                     client,
-                    scope,
+                    context,
                     bodies,
                     number,
-                    new BenchmarkProducer.ProducerTracking(ledgers.get(number), latencies, flow)));
+                    new BenchmarkProducer.ProducerTracking(ledgers.get(number), latencies, limiter)));
         }
     }
 
@@ -62,9 +62,9 @@ final class BenchmarkClients implements AutoCloseable {
         List<BenchmarkDriverConsumer> consumers = new ArrayList<>();
         for (int number = 0; number < receipts.size(); number++) {
             BenchmarkDriverConsumer consumer = driver.openConsumer(
-                    scope,
+                    context,
                     number,
-                    new BenchmarkDeliveryRecorder(scope.run(), bodies, receipts.get(number), latencies, faults));
+                    new BenchmarkDeliveryRecorder(context.run(), bodies, receipts.get(number), latencies, errors));
             resources.add(0, consumer::close);
             consumers.add(consumer);
         }
@@ -98,7 +98,7 @@ final class BenchmarkClients implements AutoCloseable {
         long sure = ledgers.stream()
                 .mapToLong(ledger -> ledger.sentCount() - ledger.inDoubtCount())
                 .sum();
-        return Math.round(sure * scope.workload().deliveriesPerMessage());
+        return Math.round(sure * context.workload().deliveriesPerMessage());
     }
 
     @Override
@@ -110,7 +110,7 @@ final class BenchmarkClients implements AutoCloseable {
         try {
             worker.close();
         } catch (Exception e) {
-            faults.add("close", e);
+            errors.add("close", e);
         }
     }
 }

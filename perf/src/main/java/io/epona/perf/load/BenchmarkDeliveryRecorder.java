@@ -8,8 +8,8 @@ final class BenchmarkDeliveryRecorder implements BenchmarkDeliveryListener {
     private final BenchmarkBodyPool bodies;
     private final BenchmarkReceiveLedger receipts;
     private final BenchmarkLatencyRecorder latencies;
-    private final BenchmarkErrorCollector faults;
-    private final BenchmarkMessageHeader stamp = new BenchmarkMessageHeader();
+    private final BenchmarkErrorCollector errors;
+    private final BenchmarkMessageHeader header = new BenchmarkMessageHeader();
 
     /** @param latencies null to record no latencies, as when draining a backlog */
     BenchmarkDeliveryRecorder(
@@ -17,27 +17,27 @@ final class BenchmarkDeliveryRecorder implements BenchmarkDeliveryListener {
             BenchmarkBodyPool bodies,
             BenchmarkReceiveLedger receipts,
             BenchmarkLatencyRecorder latencies,
-            BenchmarkErrorCollector faults) {
+            BenchmarkErrorCollector errors) {
         this.run = run;
         this.bodies = bodies;
         this.receipts = receipts;
         this.latencies = latencies;
-        this.faults = faults;
+        this.errors = errors;
     }
 
     @Override
     public void onMessage(byte[] body, int length, int destination) {
-        if (!stamp.read(body, length) || stamp.run() != run) {
+        if (!header.read(body, length) || header.run() != run) {
             receipts.acceptForeign();
             return;
         }
         if (latencies != null) {
-            latencies.received(stamp.intendedNs(), System.nanoTime());
+            latencies.received(header.intendedNs(), System.nanoTime());
         }
-        if (length != stamp.length() || !bodies.matches(body, length, stamp.producer(), stamp.sequence())) {
+        if (length != header.length() || !bodies.matches(body, length, header.producer(), header.sequence())) {
             receipts.acceptDamaged();
         }
-        receipts.accept(stamp.producer(), stamp.sequence(), destination);
+        receipts.accept(header.producer(), header.sequence(), destination);
     }
 
     @Override
@@ -52,6 +52,6 @@ final class BenchmarkDeliveryRecorder implements BenchmarkDeliveryListener {
 
     @Override
     public void onFailure(Exception cause) {
-        faults.add("consumer", cause);
+        errors.add("consumer", cause);
     }
 }

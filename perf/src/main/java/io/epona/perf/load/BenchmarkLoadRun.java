@@ -39,12 +39,12 @@ public final class BenchmarkLoadRun {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final BenchmarkWorkload workload;
-    private final BenchmarkProgressListener watcher;
-    private final BenchmarkErrorCollector faults = new BenchmarkErrorCollector();
+    private final BenchmarkProgressListener listener;
+    private final BenchmarkErrorCollector errors = new BenchmarkErrorCollector();
     private final BenchmarkClients clients;
-    private final BenchmarkInFlightLimiter flow;
+    private final BenchmarkInFlightLimiter limiter;
 
-    private final BenchmarkRunContext scope;
+    private final BenchmarkRunContext context;
     private final BenchmarkCpuMeter cpu;
     private final BenchmarkTimeline timeline;
     private final BenchmarkLatencyRecorder latencies;
@@ -64,42 +64,42 @@ public final class BenchmarkLoadRun {
     /**
      * @param number distinguishes this run's messages and destinations from those of other runs
      * @param brokers the broker's processes; empty if the harness did not start it
-     * @param watcher receives progress once per second
+     * @param listener receives progress once per second
      */
     public BenchmarkLoadRun(
             BenchmarkDriver driver,
             BenchmarkWorkload workload,
             int number,
             List<ProcessHandle> brokers,
-            BenchmarkProgressListener watcher) {
+            BenchmarkProgressListener listener) {
         this(
                 driver,
                 new BenchmarkRunContext(workload, number),
                 new BenchmarkCpuMeter(brokers),
-                watcher,
+                listener,
                 new BenchmarkTimeline(),
                 false);
     }
 
     private BenchmarkLoadRun(
             BenchmarkDriver driver,
-            BenchmarkRunContext scope,
+            BenchmarkRunContext context,
             BenchmarkCpuMeter cpu,
-            BenchmarkProgressListener watcher,
+            BenchmarkProgressListener listener,
             BenchmarkTimeline timeline,
             boolean isQuietQueue) {
-        this.scope = scope;
+        this.context = context;
         this.cpu = cpu;
-        this.watcher = watcher;
+        this.listener = listener;
         this.timeline = timeline;
         this.isQuietQueue = isQuietQueue;
-        workload = scope.workload();
+        workload = context.workload();
         latencies = new BenchmarkLatencyRecorder(timeline);
         warmUp = new BenchmarkWarmUp(workload, timeline, cpu);
         steal = new BenchmarkStealMonitor(timeline, StealTime::totalNs, warmUp.isAdaptive() && !isQuietQueue);
-        clients = new BenchmarkClients(driver, scope, faults);
-        int limit = workload.span().isBacklog() ? 0 : workload.sending().inFlightLimit();
-        flow = new BenchmarkInFlightLimiter(
+        clients = new BenchmarkClients(driver, context, errors);
+        int limit = workload.durations().isBacklog() ? 0 : workload.producerSettings().inFlightLimit();
+        limiter = new BenchmarkInFlightLimiter(
                 limit, workload.deliveriesPerMessage(), clients.ledgers(), clients.receipts());
     }
 
@@ -112,10 +112,10 @@ public final class BenchmarkLoadRun {
     public BenchmarkRawMeasurements run() throws Exception {
         try (clients) {
             clients.createDestinations();
-            if (!workload.span().isBacklog()) {
+            if (!workload.durations().isBacklog()) {
                 clients.startConsumers(latencies);
             }
-            clients.openProducers(latencies, flow);
+            clients.openProducers(latencies, limiter);
             // Connecting thousands of consumers is slow, so start the clock only once all are connected.
             produce(System.nanoTime() + HEAD_START_NS);
             drain();
@@ -123,10 +123,10 @@ public final class BenchmarkLoadRun {
         // Include the latencies recorded since the last tick.
         meter.tick(Stage.DRAINING);
         return new BenchmarkRawMeasurements(
-                rates(),
+                throughput(),
                 latencies.allSends(),
                 latencies.allDeliveries(),
-                new BenchmarkDeliveryVerifier(workload, clients.ledgers(), clients.receipts()).verify(faults.texts()),
+                new BenchmarkDeliveryVerifier(workload, clients.ledgers(), clients.receipts()).verify(errors.texts()),
                 warmUp.result(steal.share()),
                 cpuCost(),
                 new Histogram(0));
@@ -139,7 +139,7 @@ public final class BenchmarkLoadRun {
      * @param quiet their workload, an open loop; it is measured over the same interval as this run
      */
     public BenchmarkRawMeasurements runBeside(BenchmarkDriver driver, BenchmarkWorkload quiet) throws Exception {
-        BenchmarkRunContext quietScope = new BenchmarkRunContext(quiet, ~scope.run());
+        BenchmarkRunContext quietScope = new BenchmarkRunContext(quiet, ~context.run());
         FutureTask<BenchmarkRawMeasurements> quietRun =
                 new FutureTask<>(new BenchmarkLoadRun(driver, quietScope, cpu, tick -> {}, timeline, true)::run);
         Thread thread = new Thread(quietRun, "perf-quiet-queue");
@@ -162,7 +162,7 @@ public final class BenchmarkLoadRun {
         if (!isQuietQueue) {
             warmUp.start(firstNs);
         }
-        meter = new BenchmarkThroughputMeter(clients, latencies, flow, watcher, firstNs);
+        meter = new BenchmarkThroughputMeter(clients, latencies, limiter, listener, firstNs);
         List<BenchmarkProducer> producers = clients.producers();
         CountDownLatch left = new CountDownLatch(producers.size());
         List<Thread> threads = new ArrayList<>();
@@ -179,19 +179,19 @@ public final class BenchmarkLoadRun {
         if (left.getCount() > 0) {
             threads.forEach(Thread::interrupt);
             if (!left.await(PRODUCER_LIMIT_NS, TimeUnit.NANOSECONDS)) {
-                faults.add("run", new TimeoutException("producers did not stop: count=" + left.getCount()));
+                errors.add("run", new TimeoutException("producers did not stop: count=" + left.getCount()));
             }
         }
     }
 
     private BenchmarkSendPacer scheduleFor(int producer, long firstNs) {
-        BenchmarkProducerSettings sending = workload.sending();
-        if (!sending.isOpenLoop()) {
+        BenchmarkProducerSettings producerSettings = workload.producerSettings();
+        if (!producerSettings.isOpenLoop()) {
             return BenchmarkSendPacer.closedLoop(firstNs);
         }
-        double ratePerS = sending.ratePerS() / sending.producers();
+        double ratePerS = producerSettings.ratePerS() / producerSettings.producers();
         // Stagger the producers so that they do not all send at the same instant.
-        long offsetNs = (long) (producer * 1e9 / sending.ratePerS());
+        long offsetNs = (long) (producer * 1e9 / producerSettings.ratePerS());
         Supplier<BenchmarkSendPacer> schedule =
                 () -> BenchmarkSendPacer.openLoop(timeline.scheduledNs() + offsetNs, timeline::measuredNs, ratePerS);
         if (timeline.scheduledNs() == firstNs) {
@@ -210,7 +210,7 @@ public final class BenchmarkLoadRun {
     private BenchmarkSendPacer fastWarmUp(long firstNs) {
         BenchmarkSendPacer closedLoop = BenchmarkSendPacer.closedLoop(firstNs);
         return () -> {
-            flow.awaitBelow(FAST_WARM_UP_IN_FLIGHT_LIMIT);
+            limiter.awaitBelow(FAST_WARM_UP_IN_FLIGHT_LIMIT);
             return closedLoop.awaitNext();
         };
     }
@@ -218,9 +218,9 @@ public final class BenchmarkLoadRun {
     private void send(BenchmarkProducer producer, BenchmarkSendPacer pace, CountDownLatch left) {
         try {
             // The quiet queue finishes its schedule, or the sends that the flood delayed most would go unmeasured.
-            producer.run(pace, timeline, workload.sending().isOpenLoop() && !isQuietQueue);
+            producer.run(pace, timeline, workload.producerSettings().isOpenLoop() && !isQuietQueue);
         } catch (Exception e) {
-            faults.add("producer", e);
+            errors.add("producer", e);
         } finally {
             left.countDown();
         }
@@ -252,7 +252,7 @@ public final class BenchmarkLoadRun {
                 }
             }
             long limitNs = timeline.endNs() + PRODUCER_LIMIT_NS;
-            if (nowNs - limitNs >= 0 || !faults.isEmpty()) {
+            if (nowNs - limitNs >= 0 || !errors.isEmpty()) {
                 break;
             }
             long boundaryNs = isMeasuring ? timeline.endNs() : timeline.measuredNs();
@@ -273,7 +273,7 @@ public final class BenchmarkLoadRun {
 
     /** Waits until all sent messages have arrived, or none has arrived for the drain timeout. */
     private void drain() throws Exception {
-        boolean isBacklog = workload.span().isBacklog();
+        boolean isBacklog = workload.durations().isBacklog();
         // A watcher may have disconnected consumers. This tick tells it to let them finish.
         meter.tick(Stage.DRAINING);
         Reading first = meter.read();
@@ -281,7 +281,7 @@ public final class BenchmarkLoadRun {
             // Record no latencies: the age of a backlog message is meaningless.
             clients.startConsumers(null);
         }
-        long drainTimeoutNs = TimeUnit.MILLISECONDS.toNanos(workload.span().drainMs());
+        long drainTimeoutNs = TimeUnit.MILLISECONDS.toNanos(workload.durations().drainMs());
         Reading last = first;
         boolean isComplete = false;
         while (System.nanoTime() - last.atNs() < (isComplete ? LINGER_NS : drainTimeoutNs)) {
@@ -296,16 +296,16 @@ public final class BenchmarkLoadRun {
             } else if (!isComplete && now.received() >= clients.expectedCount()) {
                 isComplete = true;
             }
-            if (!faults.isEmpty()) {
+            if (!errors.isEmpty()) {
                 break;
             }
         }
         drainedPerS = isBacklog ? last.receivedPerS(first) : 0;
     }
 
-    private BenchmarkThroughput rates() {
+    private BenchmarkThroughput throughput() {
         return new BenchmarkThroughput(
-                workload.sending().ratePerS(),
+                workload.producerSettings().ratePerS(),
                 sentPerS(),
                 end.counts.receivedPerS(start.counts),
                 drainedPerS,
@@ -313,7 +313,7 @@ public final class BenchmarkLoadRun {
     }
 
     private BenchmarkCpuCost cpuCost() {
-        double messages = workload.span().isBacklog()
+        double messages = workload.durations().isBacklog()
                 ? end.counts.confirmed() - start.counts.confirmed()
                 : end.counts.received() - start.counts.received();
         if (messages <= 0) {
@@ -326,11 +326,11 @@ public final class BenchmarkLoadRun {
     }
 
     private double sentPerS() {
-        if (!workload.sending().isOpenLoop() || workload.span().messageLimit() > 0) {
+        if (!workload.producerSettings().isOpenLoop() || workload.durations().messageLimit() > 0) {
             return end.counts.sentPerS(start.counts);
         }
         // Count by intended send time, so that a transaction still open at the end of the interval does not count as
         // late.
-        return latencies.allSends().getTotalCount() * 1e3 / workload.span().durationMs();
+        return latencies.allSends().getTotalCount() * 1e3 / workload.durations().durationMs();
     }
 }

@@ -24,7 +24,7 @@ final class BenchmarkMessageEmitter {
         this.producer = producer;
         this.bodies = bodies;
         this.number = number;
-        sizes = context.workload().content().sizes();
+        sizes = context.workload().messageSettings().sizes();
         plan = new BenchmarkMessagePlan(context.workload());
         run = context.run();
         random = new Random(number);

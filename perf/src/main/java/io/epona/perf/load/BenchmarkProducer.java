@@ -9,47 +9,47 @@ import io.epona.perf.workload.BenchmarkProducerSettings;
 final class BenchmarkProducer {
 
     private final BenchmarkSendStrategy sender;
-    private final BenchmarkInFlightLimiter flow;
+    private final BenchmarkInFlightLimiter limiter;
     private final long share;
 
-    private BenchmarkProducer(BenchmarkSendStrategy sender, BenchmarkInFlightLimiter flow, long share) {
+    private BenchmarkProducer(BenchmarkSendStrategy sender, BenchmarkInFlightLimiter limiter, long share) {
 
         this.sender = sender;
-        this.flow = flow;
+        this.limiter = limiter;
         this.share = share;
     }
 
     /** The recorders that a producer updates and the limiter that it obeys. */
     record ProducerTracking(
-            BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter flow) {}
+            BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter limiter) {}
 
     static BenchmarkProducer of(
             BenchmarkDriverProducer client,
-            BenchmarkRunContext scope,
+            BenchmarkRunContext context,
             BenchmarkBodyPool bodies,
             int number,
             ProducerTracking tracking) {
-        BenchmarkProducerSettings sending = scope.workload().sending();
-        BenchmarkMessageEmitter outlet = new BenchmarkMessageEmitter(client, scope, bodies, number);
+        BenchmarkProducerSettings producerSettings = context.workload().producerSettings();
+        BenchmarkMessageEmitter outlet = new BenchmarkMessageEmitter(client, context, bodies, number);
         BenchmarkSendLedger ledger = tracking.ledger();
         BenchmarkLatencyRecorder latencies = tracking.latencies();
         BenchmarkSendStrategy sender;
-        if (sending.batch() > 0) {
-            sender = new BenchmarkTransactedSender(client, outlet, ledger, latencies, sending.batch());
-        } else if (sending.window() > 0) {
-            sender = new BenchmarkAsyncSender(outlet, ledger, latencies, sending.window());
+        if (producerSettings.batch() > 0) {
+            sender = new BenchmarkTransactedSender(client, outlet, ledger, latencies, producerSettings.batch());
+        } else if (producerSettings.window() > 0) {
+            sender = new BenchmarkAsyncSender(outlet, ledger, latencies, producerSettings.window());
         } else {
             sender = new BenchmarkBlockingSender(outlet, ledger, latencies);
         }
         return new BenchmarkProducer(
-                sender, tracking.flow(), share(scope.workload().span().messageLimit(), number, sending));
+                sender, tracking.limiter(), share(context.workload().durations().messageLimit(), number, producerSettings));
     }
 
-    private static long share(long messageLimit, int number, BenchmarkProducerSettings sending) {
+    private static long share(long messageLimit, int number, BenchmarkProducerSettings producerSettings) {
         if (messageLimit == 0) {
             return Integer.MAX_VALUE;
         }
-        return messageLimit / sending.producers() + (number < messageLimit % sending.producers() ? 1 : 0);
+        return messageLimit / producerSettings.producers() + (number < messageLimit % producerSettings.producers() ? 1 : 0);
     }
 
     /**
@@ -60,7 +60,7 @@ final class BenchmarkProducer {
     void run(BenchmarkSendPacer pace, BenchmarkTimeline timeline, boolean dropsOverdueSends) throws Exception {
         TimedWaitPrecision.minimise();
         for (long sequence = 0; sequence < share; sequence++) {
-            flow.await(sequence);
+            limiter.await(sequence);
             long intendedNs = pace.awaitNext();
             long endNs = timeline.endNs();
             if (intendedNs - endNs >= 0 || dropsOverdueSends && System.nanoTime() - endNs >= 0) {

@@ -10,8 +10,8 @@ final class BenchmarkThroughputMeter {
 
     private final BenchmarkClients clients;
     private final BenchmarkLatencyRecorder latencies;
-    private final BenchmarkInFlightLimiter flow;
-    private final BenchmarkProgressListener watcher;
+    private final BenchmarkInFlightLimiter limiter;
+    private final BenchmarkProgressListener listener;
     private final long startNs;
     private Reading last;
 
@@ -33,13 +33,13 @@ final class BenchmarkThroughputMeter {
     BenchmarkThroughputMeter(
             BenchmarkClients clients,
             BenchmarkLatencyRecorder latencies,
-            BenchmarkInFlightLimiter flow,
-            BenchmarkProgressListener watcher,
+            BenchmarkInFlightLimiter limiter,
+            BenchmarkProgressListener listener,
             long startNs) {
         this.clients = clients;
         this.latencies = latencies;
-        this.flow = flow;
-        this.watcher = watcher;
+        this.limiter = limiter;
+        this.listener = listener;
         this.startNs = startNs;
         last = read();
     }
@@ -61,10 +61,10 @@ final class BenchmarkThroughputMeter {
                 TimeUnit.NANOSECONDS.toMillis(now.atNs() - startNs),
                 now.sentPerS(last),
                 now.receivedPerS(last),
-                flow.inFlight(),
+                limiter.inFlight(),
                 latencies.takeSends(stage),
                 latencies.takeDeliveries(stage));
-        watcher.onTick(tick);
+        listener.onTick(tick);
         last = now;
         return tick;
     }

@@ -27,14 +27,14 @@ final class BenchmarkWarmUp {
         this.workload = workload;
         this.timeline = timeline;
         this.cpu = cpu;
-        minNs = TimeUnit.MILLISECONDS.toNanos(workload.span().warmupMs());
-        maxNs = TimeUnit.MILLISECONDS.toNanos(workload.span().maxWarmupMs());
-        settleNs = workload.sending().isOpenLoop() ? minNs / 2 : 0;
+        minNs = TimeUnit.MILLISECONDS.toNanos(workload.durations().warmupMs());
+        maxNs = TimeUnit.MILLISECONDS.toNanos(workload.durations().maxWarmupMs());
+        settleNs = workload.producerSettings().isOpenLoop() ? minNs / 2 : 0;
     }
 
     /** Whether an open loop starts at full speed. That takes consumers, and no fixed message count. */
     boolean startsFast() {
-        return !workload.span().isBacklog() && workload.span().messageLimit() == 0;
+        return !workload.durations().isBacklog() && workload.durations().messageLimit() == 0;
     }
 
     /** @param first the time of the first message */
@@ -50,7 +50,7 @@ final class BenchmarkWarmUp {
         if (isDecided) {
             return;
         }
-        detector.add(workload.span().isBacklog() ? tick.sentPerS() : tick.receivedPerS(), cpu.compilerNs());
+        detector.add(workload.durations().isBacklog() ? tick.sentPerS() : tick.receivedPerS(), cpu.compilerNs());
         long scheduledNs = System.nanoTime() + NOTICE_NS;
         long lengthNs = scheduledNs + settleNs - firstNs;
         if (lengthNs >= maxNs || lengthNs >= minNs && detector.isSteady()) {
@@ -63,7 +63,7 @@ final class BenchmarkWarmUp {
         timeline.set(
                 scheduledNs,
                 measuredNs,
-                measuredNs + TimeUnit.MILLISECONDS.toNanos(workload.span().durationMs()));
+                measuredNs + TimeUnit.MILLISECONDS.toNanos(workload.durations().durationMs()));
     }
 
     /** Whether the warm-up may be extended, because its length is not fixed. */

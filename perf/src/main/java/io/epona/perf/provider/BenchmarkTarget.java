@@ -108,7 +108,7 @@ public final class BenchmarkTarget implements AutoCloseable {
             return new JmsBenchmarkDriver(connector(true)::connect);
         }
         Optional<String> option =
-                preset != null && workload.sending().window() > 0 ? preset.asyncSendOption() : Optional.empty();
+                preset != null && workload.producerSettings().window() > 0 ? preset.asyncSendOption() : Optional.empty();
         return (option.isPresent() ? factory.withOption(option.get()) : factory).createDriver();
     }
 

@@ -46,7 +46,7 @@ public final class BenchmarkHtmlReport {
         appendPlot(page, "End-to-end latency by percentile", results, BenchmarkResult::deliveries);
         for (BenchmarkResult result : results) {
             page.append("<h2>").append(SvgBuilder.escaped(result.label())).append("</h2>\n<p>");
-            page.append(SvgBuilder.escaped(result.verification().text())).append("</p>\n<pre>");
+            page.append(SvgBuilder.escaped(result.deliveryCheck().text())).append("</p>\n<pre>");
             page.append(SvgBuilder.escaped(BenchmarkJsonCodec.write(settings(result))))
                     .append("</pre>\n");
         }

@@ -23,11 +23,11 @@ public record BenchmarkMetric(String name, boolean isRate, ToDoubleFunction<Benc
         return Stream.of(
                         Stream.of(
                                 new BenchmarkMetric(
-                                        "sent/s", true, r -> r.rates().sentPerS()),
+                                        "sent/s", true, r -> r.throughput().sentPerS()),
                                 new BenchmarkMetric(
-                                        "received/s", true, r -> r.rates().receivedPerS()),
+                                        "received/s", true, r -> r.throughput().receivedPerS()),
                                 new BenchmarkMetric(
-                                        "drained/s", true, r -> r.rates().drainedPerS())),
+                                        "drained/s", true, r -> r.throughput().drainedPerS())),
                         latencies("send", BenchmarkResult::sends),
                         latencies("end to end", BenchmarkResult::deliveries),
                         latencies("quiet queue", BenchmarkResult::quietDeliveries),

@@ -20,31 +20,31 @@ public final class BenchmarkTextReport {
         if (result.quietDeliveries().count() > 0) {
             latencies.add(row("quiet queue", result.quietDeliveries()));
         }
-        var rates = result.rates();
+        var throughput = result.throughput();
         StringBuilder text = new StringBuilder(result.label()).append('\n');
         text.append("sent ")
-                .append(BenchmarkNumberFormat.rate(rates.sentPerS()))
+                .append(BenchmarkNumberFormat.rate(throughput.sentPerS()))
                 .append("/s");
         text.append(", received ")
-                .append(BenchmarkNumberFormat.rate(rates.receivedPerS()))
+                .append(BenchmarkNumberFormat.rate(throughput.receivedPerS()))
                 .append("/s");
         text.append(" over ")
-                .append(BenchmarkNumberFormat.significant(rates.measuredS()))
+                .append(BenchmarkNumberFormat.significant(throughput.measuredS()))
                 .append(" s");
-        if (rates.drainedPerS() > 0) {
+        if (throughput.drainedPerS() > 0) {
             text.append(", backlog drained at ")
-                    .append(BenchmarkNumberFormat.rate(rates.drainedPerS()))
+                    .append(BenchmarkNumberFormat.rate(throughput.drainedPerS()))
                     .append("/s");
         }
         text.append('\n');
-        if (rates.isMissed()) {
+        if (throughput.isMissed()) {
             text.append("MISSED RATE: the schedule was ")
-                    .append(BenchmarkNumberFormat.rate(rates.targetPerS()))
+                    .append(BenchmarkNumberFormat.rate(throughput.targetPerS()))
                     .append("/s; the provider could not keep up, so the latencies are not representative\n");
         }
         return text.append(latencies.text())
                 .append(conditions(result))
-                .append(result.verification().text())
+                .append(result.deliveryCheck().text())
                 .append('\n')
                 .toString();
     }

@@ -16,10 +16,10 @@ import java.util.Map;
  * @param provider the provider's jars, broker settings and address
  * @param workload the workload settings
  * @param machine the machine description
- * @param rates messages per second
+ * @param throughput messages per second
  * @param sends send latencies
  * @param deliveries end-to-end latencies
- * @param verification whether every message arrived once and in order
+ * @param deliveryCheck whether every message arrived once and in order
  * @param broker the broker's resource usage, if the harness started it
  * @param warmUp the length of the warm-up
  * @param cpu the CPU time per message
@@ -32,10 +32,10 @@ public record BenchmarkResult(
         Map<String, Object> provider,
         Map<String, Object> workload,
         Map<String, Object> machine,
-        BenchmarkThroughput rates,
+        BenchmarkThroughput throughput,
         LatencySummary sends,
         LatencySummary deliveries,
-        BenchmarkDeliveryCheckResult verification,
+        BenchmarkDeliveryCheckResult deliveryCheck,
         Map<String, Object> broker,
         BenchmarkWarmUpResult warmUp,
         BenchmarkCpuCost cpu,
@@ -44,15 +44,15 @@ public record BenchmarkResult(
 
     /** Whether the figures may be quoted. */
     public boolean isQuotable() {
-        return verification.isGood() && !rates.isMissed();
+        return deliveryCheck.isGood() && !throughput.isMissed();
     }
 
     /** A short table label for why the figures must not be quoted; empty if they may. */
     public String mark() {
-        if (!verification.isGood()) {
+        if (!deliveryCheck.isGood()) {
             return "NOT VERIFIED";
         }
-        return rates.isMissed() ? "MISSED RATE" : "";
+        return throughput.isMissed() ? "MISSED RATE" : "";
     }
 
     /** What the provider had made durable when it confirmed a send. */
@@ -70,13 +70,13 @@ public record BenchmarkResult(
         map.put("startedAt", startedAt);
         map.put("arguments", arguments);
         map.put("quotable", isQuotable());
-        map.put("rates", rates.toMap());
+        map.put("rates", throughput.toMap());
         map.put("sendLatency", sends.toMap());
         map.put("endToEndLatency", deliveries.toMap());
         map.put("quietQueueLatency", quietDeliveries.toMap());
         map.put("cpuPerMessage", cpu.toMap());
         map.put("warmUp", warmUp.toMap());
-        map.put("verification", verification.toMap());
+        map.put("verification", deliveryCheck.toMap());
         map.put("workload", workload);
         map.put("provider", provider);
         map.put("broker", broker);

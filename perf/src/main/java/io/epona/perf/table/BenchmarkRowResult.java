@@ -41,7 +41,7 @@ record BenchmarkRowResult(
     /** The distinct texts that a contender's runs have for one of their conditions. */
     String condition(String contender, Function<BenchmarkRunFigures.RunConditions, String> text) {
         return samples.getOrDefault(contender, List.of()).stream()
-                .map(sample -> text.apply(sample.conditions()))
+                .map(figures -> text.apply(figures.conditions()))
                 .filter(each -> !each.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("; "));

@@ -87,7 +87,7 @@ final class BenchmarkSeriesRun {
 
     private Map<BenchmarkTableRow, BenchmarkRunFigures> runSeries(
             String provider, List<BenchmarkTableRow> rows, int round) throws IOException, InterruptedException {
-        Path out = settings.places().out();
+        Path out = settings.paths().out();
         List<String> command = settings.command(COMMAND, provider);
         command.addAll(List.of("--out", out.toString()));
         for (BenchmarkTableRow row : rows) {

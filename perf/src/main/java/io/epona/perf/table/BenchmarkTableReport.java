@@ -34,15 +34,15 @@ final class BenchmarkTableReport {
         BenchmarkTextTable table =
                 new BenchmarkTextTable("row", "work", "figure", "own", "beside", "theirs", "measure", "goal", "");
         StringBuilder marks = new StringBuilder();
-        for (BenchmarkRowResult outcome : outcomes) {
-            for (PerformanceGoal goal : outcome.row().goals()) {
-                addLines(table, outcome, goal);
+        for (BenchmarkRowResult result : outcomes) {
+            for (PerformanceGoal goal : result.row().goals()) {
+                addLines(table, result, goal);
             }
-            for (String contender : outcome.contenders()) {
-                String mark = outcome.marks(contender);
+            for (String contender : result.contenders()) {
+                String mark = result.marks(contender);
                 if (!mark.isEmpty()) {
                     marks.append("- row ")
-                            .append(outcome.row().id())
+                            .append(result.row().id())
                             .append(", ")
                             .append(contender)
                             .append(": runs not to be quoted: ")
@@ -66,41 +66,41 @@ final class BenchmarkTableReport {
                         .flatMap(List::stream)
                         .toArray(String[]::new));
         Set<String> providers = new LinkedHashSet<>();
-        for (BenchmarkRowResult outcome : outcomes) {
-            for (String contender : outcome.contenders()) {
-                String durability = outcome.condition(contender, BenchmarkRunFigures.RunConditions::durability);
+        for (BenchmarkRowResult result : outcomes) {
+            for (String contender : result.contenders()) {
+                String durability = result.condition(contender, BenchmarkRunFigures.RunConditions::durability);
                 if (durability.isEmpty()) {
                     continue;
                 }
-                String name = contender + (outcome.marks(contender).isEmpty() ? "" : " (not to be quoted)");
-                List<String> cells = new ArrayList<>(List.of(outcome.row().id(), name, durability));
+                String name = contender + (result.marks(contender).isEmpty() ? "" : " (not to be quoted)");
+                List<String> cells = new ArrayList<>(List.of(result.row().id(), name, durability));
                 for (String figure : MAIN_FIGURES) {
-                    MedianAndRange spread = outcome.spread(contender, figure);
+                    MedianAndRange spread = result.spread(contender, figure);
                     cells.add(spread.max() > 0 ? spread.text(figure) : "-");
                 }
-                cells.add(outcome.condition(contender, BenchmarkRunFigures.RunConditions::warmUp));
+                cells.add(result.condition(contender, BenchmarkRunFigures.RunConditions::warmUp));
                 table.add(cells);
-                if (outcome.row().variants().isEmpty()) {
+                if (result.row().variants().isEmpty()) {
                     providers.add("- `" + contender + "`: "
-                            + outcome.condition(contender, BenchmarkRunFigures.RunConditions::provider) + "\n");
+                            + result.condition(contender, BenchmarkRunFigures.RunConditions::provider) + "\n");
                 }
             }
         }
         boolean hasRuns =
-                outcomes.stream().anyMatch(outcome -> outcome.row().command().equals(BenchmarkTableRow.RUN));
+                outcomes.stream().anyMatch(result -> result.row().command().equals(BenchmarkTableRow.RUN));
         return hasRuns ? "\n" + table.markdown() + "\n" + String.join("", providers) : "";
     }
 
     /** The plot of latency against throughput as SVG; empty if no run of its row may be quoted. */
     static Optional<String> latencyCurve(List<BenchmarkRowResult> outcomes) {
         Map<String, List<LatencyThroughputPlot.PlotPoint>> lines = new LinkedHashMap<>();
-        for (BenchmarkRowResult outcome : outcomes) {
-            for (String contender : outcome.contenders()) {
-                double ratePerS = outcome.spread(contender, RECEIVED).median();
+        for (BenchmarkRowResult result : outcomes) {
+            for (String contender : result.contenders()) {
+                double ratePerS = result.spread(contender, RECEIVED).median();
                 double latencyMs =
-                        outcome.spread(contender, BenchmarkSeriesRows.P99).median();
-                if (outcome.row().number().equals(BenchmarkSeriesRows.CURVE)
-                        && outcome.marks(contender).isEmpty()
+                        result.spread(contender, BenchmarkSeriesRows.P99).median();
+                if (result.row().number().equals(BenchmarkSeriesRows.CURVE)
+                        && result.marks(contender).isEmpty()
                         && ratePerS > 0
                         && latencyMs > 0) {
                     lines.computeIfAbsent(contender, name -> new ArrayList<>())
@@ -127,9 +127,9 @@ final class BenchmarkTableReport {
         return ("row " + row.id() + " round " + round + " " + contender + ": " + values + run.mark()).strip();
     }
 
-    private static void addLines(BenchmarkTextTable table, BenchmarkRowResult outcome, PerformanceGoal goal) {
-        List<String> contenders = outcome.contenders();
-        boolean isVariant = !outcome.row().variants().isEmpty();
+    private static void addLines(BenchmarkTextTable table, BenchmarkRowResult result, PerformanceGoal goal) {
+        List<String> contenders = result.contenders();
+        boolean isVariant = !result.row().variants().isEmpty();
         String first = contenders.get(0);
         String alone =
                 switch (goal.kind()) {
@@ -138,29 +138,29 @@ final class BenchmarkTableReport {
                     case RATIO_AT_MOST, RATIO_AT_LEAST -> contenders.size() == 1 ? "nobody" : "";
                 };
         if (!alone.isEmpty()) {
-            add(table, outcome, goal, List.of(first, alone));
+            add(table, result, goal, List.of(first, alone));
             return;
         }
         for (String other : contenders.subList(1, contenders.size())) {
             // With variants, the first contender is the baseline. Otherwise it is Epona.
-            add(table, outcome, goal, isVariant ? List.of(other, first) : List.of(first, other));
+            add(table, result, goal, isVariant ? List.of(other, first) : List.of(first, other));
         }
     }
 
     private static void add(
-            BenchmarkTextTable table, BenchmarkRowResult outcome, PerformanceGoal goal, List<String> pair) {
+            BenchmarkTextTable table, BenchmarkRowResult result, PerformanceGoal goal, List<String> pair) {
         String own = pair.get(0);
         String peer = pair.get(1);
-        MedianAndRange mine = outcome.spread(own, goal.figure());
+        MedianAndRange mine = result.spread(own, goal.figure());
         MedianAndRange theirs =
-                goal.kind().isLimit() ? outcome.limit(goal.kind()) : outcome.spread(peer, goal.figure());
+                goal.kind().isLimit() ? result.limit(goal.kind()) : result.spread(peer, goal.figure());
         double measure = goal.measure(mine.median(), theirs.median());
-        boolean isSure = outcome.marks(own).isEmpty() && outcome.marks(peer).isEmpty();
+        boolean isSure = result.marks(own).isEmpty() && result.marks(peer).isEmpty();
         table.add(List.of(
-                outcome.row().id(),
-                outcome.row().variants().isEmpty()
-                        ? outcome.row().work()
-                        : outcome.row().work() + ": " + own,
+                result.row().id(),
+                result.row().variants().isEmpty()
+                        ? result.row().work()
+                        : result.row().work() + ": " + own,
                 goal.figure(),
                 mine.text(goal.figure()),
                 peer,

@@ -50,7 +50,7 @@ public final class BenchmarkTableRun {
                 settings,
                 new ForkingPerfCommandRunner(mainClass),
                 progress,
-                () -> floorOf(settings.places().data()));
+                () -> floorOf(settings.paths().data()));
     }
 
     BenchmarkTableRun(
@@ -59,7 +59,7 @@ public final class BenchmarkTableRun {
         this.settings = settings;
         this.runner = runner;
         this.progress = progress;
-        store = new BenchmarkRunStore(settings.places().out(), settings.isResumed());
+        store = new BenchmarkRunStore(settings.paths().out(), settings.isResumed());
     }
 
     /**
@@ -71,8 +71,8 @@ public final class BenchmarkTableRun {
      */
     public String run() throws IOException, InterruptedException {
         List<BenchmarkTableRow> rows = BenchmarkTableDefinition.selected(settings.rows());
-        Files.createDirectories(settings.places().out());
-        Files.createDirectories(settings.places().data());
+        Files.createDirectories(settings.paths().out());
+        Files.createDirectories(settings.paths().data());
         List<BenchmarkRowResult> outcomes = new ArrayList<>();
         for (BenchmarkTableRow row : rows) {
             if (!row.isInSeries()) {
@@ -87,7 +87,7 @@ public final class BenchmarkTableRun {
     }
 
     private String write(List<BenchmarkRowResult> outcomes) throws IOException {
-        Path out = settings.places().out();
+        Path out = settings.paths().out();
         String report = BenchmarkTableReport.markdown(outcomes, settings);
         Files.writeString(out.resolve("table.md"), report);
         Files.writeString(out.resolve("table.json"), BenchmarkJsonCodec.write(toMap(outcomes)));
@@ -115,7 +115,7 @@ public final class BenchmarkTableRun {
         map.put("durationS", settings.times().durationS());
         map.put(
                 "machine",
-                BenchmarkMachineDescription.describe(settings.places().data()));
+                BenchmarkMachineDescription.describe(settings.paths().data()));
         map.put("rows", outcomes.stream().map(BenchmarkRowResult::toMap).toList());
         return map;
     }
@@ -168,7 +168,7 @@ public final class BenchmarkTableRun {
     }
 
     private LatencyFloor floor(String name) throws IOException {
-        List<String> key = List.of("limits", settings.places().data().toString());
+        List<String> key = List.of("limits", settings.paths().data().toString());
         Optional<BenchmarkRunFigures> stored = store.find(name, key);
         if (stored.isPresent()) {
             return new LatencyFloor(
@@ -221,7 +221,7 @@ public final class BenchmarkTableRun {
     }
 
     private Path file(Run run) {
-        return settings.places().out().resolve(run.name + ".json");
+        return settings.paths().out().resolve(run.name + ".json");
     }
 
     private Map<String, BenchmarkRunFigures> runSequentially(BenchmarkTableRow row, List<String> labels, int round)

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param times the lengths of a run
  * @param isTimeSliced whether to time-slice the contenders where possible; durations then count each one's own slices
  * @param rates open-loop rates by row, instead of half of the peer's maximum
- * @param places the directories and programs
+ * @param paths the directories and programs
  * @param isResumed whether to keep the runs that the output directory already has
  */
 public record BenchmarkTableSettings(
@@ -26,7 +26,7 @@ public record BenchmarkTableSettings(
         RunLengths times,
         boolean isTimeSliced,
         Map<String, Double> rates,
-        TablePaths places,
+        TablePaths paths,
         boolean isResumed) {
     /** The provider to which the goals apply. */
     static final String OWN = "epona";
@@ -109,9 +109,9 @@ public record BenchmarkTableSettings(
 
     /** The start of a command that measures a provider. */
     List<String> command(String name, String provider) {
-        List<String> command = new ArrayList<>(List.of(name, "--provider", provider, "--data", places.data.toString()));
-        if (places.rabbitMq != null && provider.startsWith("rabbitmq")) {
-            command.addAll(List.of("--rabbitmq", places.rabbitMq.toString()));
+        List<String> command = new ArrayList<>(List.of(name, "--provider", provider, "--data", paths.data.toString()));
+        if (paths.rabbitMq != null && provider.startsWith("rabbitmq")) {
+            command.addAll(List.of("--rabbitmq", paths.rabbitMq.toString()));
         }
         return command;
     }

@@ -16,8 +16,8 @@ record MedianAndRange(double median, double min, double max, int count) {
     /** The spread of a figure over the samples that have it. */
     static MedianAndRange of(List<BenchmarkRunFigures> samples, String figure) {
         return of(samples.stream()
-                .filter(sample -> sample.figures().containsKey(figure))
-                .mapToDouble(sample -> sample.figures().get(figure)));
+                .filter(figures -> figures.figures().containsKey(figure))
+                .mapToDouble(figures -> figures.figures().get(figure)));
     }
 
     static MedianAndRange of(DoubleStream values) {

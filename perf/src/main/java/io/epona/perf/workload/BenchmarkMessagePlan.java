@@ -17,9 +17,9 @@ public final class BenchmarkMessagePlan {
     /** The plan of a workload. */
     public BenchmarkMessagePlan(BenchmarkWorkload workload) {
         destinationCount = workload.destinations().count();
-        priorities = workload.content().priorities();
+        priorities = workload.messageSettings().priorities();
         parts = workload.partitions();
-        groups = workload.content().groups();
+        groups = workload.messageSettings().groups();
         hasDisconnects = workload.cutIntervalS() > 0;
     }
 

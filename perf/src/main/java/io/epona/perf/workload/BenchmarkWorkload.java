@@ -7,21 +7,21 @@ import java.util.Map;
 /**
  * The complete definition of the load in a run.
  *
- * @param sending the producer settings
+ * @param producerSettings the producer settings
  * @param consuming the consumer settings
  * @param destinations the destinations
- * @param content the message settings
- * @param span the phases and stop conditions
+ * @param messageSettings the message settings
+ * @param durations the phases and stop conditions
  * @param isXa whether producers and consumers use XA transactions with two-phase commit
  * @param cutIntervalS seconds between consumer disconnects; 0: never
  * @param probeRatePerS messages per second through a quiet queue beside this load; 0: no quiet queue
  */
 public record BenchmarkWorkload(
-        BenchmarkProducerSettings sending,
+        BenchmarkProducerSettings producerSettings,
         BenchmarkConsumerSettings consuming,
         BenchmarkDestinationSettings destinations,
-        BenchmarkMessageSettings content,
-        BenchmarkDurationSettings span,
+        BenchmarkMessageSettings messageSettings,
+        BenchmarkDurationSettings durations,
         boolean isXa,
         int cutIntervalS,
         double probeRatePerS) {
@@ -35,7 +35,7 @@ public record BenchmarkWorkload(
      */
     public BenchmarkWorkload {
         int consumers = consuming.consumers();
-        if (destinations.isTopic() && span.isBacklog()) {
+        if (destinations.isTopic() && durations.isBacklog()) {
             throw new IllegalArgumentException("a topic keeps no backlog for later subscribers: topic=true");
         }
         if (consuming.usesSelectors() && !destinations.isTopic() && consumers % destinations.count() != 0) {
@@ -44,9 +44,9 @@ public record BenchmarkWorkload(
                             + destinations.count());
         }
         if (isXa
-                && (sending.batch() == 0
+                && (producerSettings.batch() == 0
                         || consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.TRANSACTED)) {
-            throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch=" + sending.batch()
+            throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch=" + producerSettings.batch()
                     + " ack=" + consuming.acknowledge());
         }
         OptionRangeCheck.require("cut-every", cutIntervalS, 0, MAX_CUT_INTERVAL_S);
@@ -73,14 +73,14 @@ public record BenchmarkWorkload(
 
     /** For a workload without a quiet queue. */
     public BenchmarkWorkload(
-            BenchmarkProducerSettings sending,
+            BenchmarkProducerSettings producerSettings,
             BenchmarkConsumerSettings consuming,
             BenchmarkDestinationSettings destinations,
-            BenchmarkMessageSettings content,
-            BenchmarkDurationSettings span,
+            BenchmarkMessageSettings messageSettings,
+            BenchmarkDurationSettings durations,
             boolean isXa,
             int cutIntervalS) {
-        this(sending, consuming, destinations, content, span, isXa, cutIntervalS, 0);
+        this(producerSettings, consuming, destinations, messageSettings, durations, isXa, cutIntervalS, 0);
     }
 
     /** The workload of the quiet queue: one producer of durable 1 KiB messages with blocking sends, and one consumer. */
@@ -90,7 +90,7 @@ public record BenchmarkWorkload(
                 new BenchmarkConsumerSettings(1, BenchmarkConsumerSettings.Acknowledge.AUTO, 1, true, false),
                 new BenchmarkDestinationSettings(false, 1),
                 new BenchmarkMessageSettings(MessageSizeDistribution.parse("1k"), List.of(4), 0),
-                new BenchmarkDurationSettings(span.warmupMs(), span.durationMs(), 0, false, span.drainMs()),
+                new BenchmarkDurationSettings(durations.warmupMs(), durations.durationMs(), 0, false, durations.drainMs()),
                 false,
                 0);
     }
@@ -111,13 +111,13 @@ public record BenchmarkWorkload(
     /** The options of this workload that only JMS providers support. */
     public List<String> jmsOnlyOptions() {
         Map<String, Boolean> isUsed = new LinkedHashMap<>();
-        isUsed.put("--batch", sending.batch() > 0);
+        isUsed.put("--batch", producerSettings.batch() > 0);
         isUsed.put("--xa", isXa);
-        isUsed.put("--non-persistent", !sending.isPersistent());
+        isUsed.put("--non-persistent", !producerSettings.isPersistent());
         isUsed.put("--topic", destinations.isTopic());
-        isUsed.put("--priorities", content.priorities().size() > 1);
-        isUsed.put("--groups", content.groups() > 0);
-        isUsed.put("--customers", content.customers() > 0);
+        isUsed.put("--priorities", messageSettings.priorities().size() > 1);
+        isUsed.put("--groups", messageSettings.groups() > 0);
+        isUsed.put("--customers", messageSettings.customers() > 0);
         isUsed.put("--selectors", consuming.usesSelectors());
         isUsed.put("--ack", consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.AUTO);
         return isUsed.keySet().stream().filter(isUsed::get).toList();
@@ -126,11 +126,11 @@ public record BenchmarkWorkload(
     /** The settings, for reports and the result file. */
     public Map<String, Object> toMap() {
         Map<String, Object> map = new LinkedHashMap<>();
-        sending.describeTo(map);
+        producerSettings.describeTo(map);
         consuming.describeTo(map);
         destinations.describeTo(map);
-        content.describeTo(map);
-        span.describeTo(map);
+        messageSettings.describeTo(map);
+        durations.describeTo(map);
         map.put("xa", isXa);
         map.put("cutIntervalS", cutIntervalS);
         map.put("probeRatePerS", probeRatePerS);

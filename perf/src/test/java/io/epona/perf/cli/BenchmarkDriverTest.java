@@ -43,8 +43,8 @@ class BenchmarkDriverTest {
     void shouldFindAChangeInTheLastByteOfABody() throws IOException {
         BenchmarkResult result = run(3, "--url corrupt --size 100-3000 --window 8 --messages 50 --warmup 0");
 
-        assertEquals(1, result.verification().damaged());
-        assertEquals(50, result.verification().received());
+        assertEquals(1, result.deliveryCheck().damaged());
+        assertEquals(50, result.deliveryCheck().received());
     }
 
     @Test
@@ -53,7 +53,7 @@ class BenchmarkDriverTest {
                 run(0, "--url sound --body text --probe-rate 100 --max-warmup 0.5 --warmup 0 --duration 0.5");
 
         assertTrue(result.warmUp().isCutShort());
-        assertTrue(result.sends().count() < result.verification().sent(), "the warm-up is not measured");
+        assertTrue(result.sends().count() < result.deliveryCheck().sent(), "the warm-up is not measured");
         assertTrue(result.cpu().clientNs() > 0);
         long quiet = result.quietDeliveries().count();
         assertTrue(quiet >= 49 && quiet <= 51, "half a second of the quiet queue: count=" + quiet);
@@ -72,10 +72,10 @@ class BenchmarkDriverTest {
 
         assertTrue(code == 0 || code == 4, output::toString);
         double mostPerS =
-                BenchmarkResult.read(directory.resolve("most.json")).rates().receivedPerS();
+                BenchmarkResult.read(directory.resolve("most.json")).throughput().receivedPerS();
         assertEquals(
                 mostPerS / 2,
-                BenchmarkResult.read(directory.resolve("half.json")).rates().targetPerS(),
+                BenchmarkResult.read(directory.resolve("half.json")).throughput().targetPerS(),
                 1);
     }
 

@@ -32,7 +32,7 @@ class BenchmarkDisconnectInjectorTest {
                 .with(new BenchmarkDurationSettings(0, 6_000, 0, false, 10_000))
                 .build();
         BenchmarkWorkload workload = new BenchmarkWorkload(
-                base.sending(), base.consuming(), base.destinations(), base.content(), base.span(), false, 1);
+                base.producerSettings(), base.consuming(), base.destinations(), base.messageSettings(), base.durations(), false, 1);
         try (EponaBroker broker = EponaBroker.builder()
                         .inMemory()
                         .port(0)
@@ -53,8 +53,8 @@ class BenchmarkDisconnectInjectorTest {
                             cutter)
                     .run();
 
-            assertTrue(outcome.verification().isGood(), outcome.verification().text());
-            assertEquals(outcome.verification().sent(), outcome.verification().received());
+            assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
+            assertEquals(outcome.deliveryCheck().sent(), outcome.deliveryCheck().received());
             assertTrue(cutter.cuts() > 1, "cuts=" + cutter.cuts());
         }
     }

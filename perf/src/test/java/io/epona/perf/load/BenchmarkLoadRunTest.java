@@ -87,14 +87,14 @@ class BenchmarkLoadRunTest extends BrokerTest {
     void shouldDeliverAll(String kind, Workloads workload) throws Exception {
         BenchmarkRawMeasurements outcome = run(workload.build());
 
-        assertTrue(outcome.verification().isGood(), outcome.verification().text());
-        assertEquals(MESSAGES, outcome.verification().sent());
+        assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
+        assertEquals(MESSAGES, outcome.deliveryCheck().sent());
         assertEquals(
                 MESSAGES * workload.build().deliveriesPerMessage(),
-                outcome.verification().received());
+                outcome.deliveryCheck().received());
         assertEquals(MESSAGES, outcome.sends().getTotalCount());
-        assertEquals(outcome.verification().received(), outcome.deliveries().getTotalCount());
-        assertTrue(outcome.rates().sentPerS() > 0);
+        assertEquals(outcome.deliveryCheck().received(), outcome.deliveries().getTotalCount());
+        assertTrue(outcome.throughput().sentPerS() > 0);
     }
 
     @Test
@@ -103,10 +103,10 @@ class BenchmarkLoadRunTest extends BrokerTest {
                 .with(new BenchmarkDurationSettings(0, 20_000, MESSAGES, true, 3_000))
                 .build());
 
-        assertTrue(outcome.verification().isGood(), outcome.verification().text());
-        assertEquals(MESSAGES, outcome.verification().received());
-        assertTrue(outcome.rates().drainedPerS() > 0);
-        assertEquals(0, outcome.rates().receivedPerS());
+        assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
+        assertEquals(MESSAGES, outcome.deliveryCheck().received());
+        assertTrue(outcome.throughput().drainedPerS() > 0);
+        assertEquals(0, outcome.throughput().receivedPerS());
         assertEquals(0, outcome.deliveries().getTotalCount());
     }
 
@@ -117,10 +117,10 @@ class BenchmarkLoadRunTest extends BrokerTest {
                 .with(new BenchmarkDurationSettings(500, 500, 0, false, 3_000))
                 .build());
 
-        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
         // On a busy machine the schedule may be cut short at its end.
         assertTrue(outcome.sends().getTotalCount() <= 100, outcome.sends().toString());
-        long warmUp = outcome.verification().sent() - outcome.sends().getTotalCount();
+        long warmUp = outcome.deliveryCheck().sent() - outcome.sends().getTotalCount();
         assertTrue(warmUp > 100, "the warm-up begins in a hurry: sent=" + warmUp);
         assertEquals(outcome.sends().getTotalCount(), outcome.deliveries().getTotalCount());
     }
@@ -132,9 +132,9 @@ class BenchmarkLoadRunTest extends BrokerTest {
                 .with(new BenchmarkDurationSettings(500, 1_000, 0, false, 3_000))
                 .build());
 
-        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
         // Regardless of how long a transaction begun in that second took to commit.
-        assertEquals(outcome.sends().getTotalCount(), outcome.rates().sentPerS());
+        assertEquals(outcome.sends().getTotalCount(), outcome.throughput().sentPerS());
     }
 
     @Test
@@ -144,8 +144,8 @@ class BenchmarkLoadRunTest extends BrokerTest {
                 .with(new BenchmarkDurationSettings(0, 500, 0, false, 3_000))
                 .build());
 
-        assertTrue(outcome.rates().isMissed(), outcome.rates().toString());
-        assertTrue(outcome.verification().isGood(), outcome.verification().text());
+        assertTrue(outcome.throughput().isMissed(), outcome.throughput().toString());
+        assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
         // The schedule does not wait: messages sent at the end are late by nearly the whole run.
         assertTrue(outcome.sends().getMaxValue() > 300_000_000L);
     }

@@ -111,7 +111,7 @@ class PlantedFaultTest extends BrokerTest {
                         .with(new BenchmarkProducerSettings(1, 0, 0, 0, true, 0))
                         .with(new BenchmarkDurationSettings(0, 20_000, 50, false, 500))
                         .build());
-        assertTrue(outcome.verification().sent() > 0);
-        return outcome.verification();
+        assertTrue(outcome.deliveryCheck().sent() > 0);
+        return outcome.deliveryCheck();
     }
 }

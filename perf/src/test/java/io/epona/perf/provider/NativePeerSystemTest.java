@@ -65,7 +65,7 @@ class NativePeerSystemTest {
                                 target.processes(),
                                 tick -> {})
                         .run()
-                        .verification();
+                        .deliveryCheck();
                 assertTrue(found.isGood() && found.received() > 0, found.text());
             }
             processes = ProcessHandle.current().descendants().toList();

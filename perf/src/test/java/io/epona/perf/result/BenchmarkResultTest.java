@@ -33,7 +33,7 @@ class BenchmarkResultTest {
 
         BenchmarkResult result = BenchmarkResult.of(new BenchmarkJsonFieldReader("old.json", old));
 
-        assertEquals(10, result.rates().sentPerS());
+        assertEquals(10, result.throughput().sentPerS());
         assertEquals(0, result.quietDeliveries().count());
     }
 

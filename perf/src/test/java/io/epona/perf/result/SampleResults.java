@@ -14,7 +14,7 @@ public final class SampleResults {
     }
 
     /** A result with these rates. */
-    public static BenchmarkResult of(String label, BenchmarkThroughput rates, long... latenciesNs) {
+    public static BenchmarkResult of(String label, BenchmarkThroughput throughput, long... latenciesNs) {
         Histogram histogram = new Histogram(3);
         for (long ns : latenciesNs) {
             histogram.recordValue(ns);
@@ -27,7 +27,7 @@ public final class SampleResults {
                 Map.of("preset", "epona", "durability", "fsync"),
                 Map.of("producers", 1L),
                 Map.of("cpus", 2L),
-                rates,
+                throughput,
                 summary,
                 summary,
                 new BenchmarkDeliveryCheckResult(10, 1, 9, 0, 0, 0, 0, 0, 2, 0, List.of(), List.of()),

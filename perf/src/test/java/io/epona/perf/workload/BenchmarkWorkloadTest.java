@@ -57,7 +57,7 @@ class BenchmarkWorkloadTest {
         refuses(
                 "cut-every=1 xa=false topic=false ack=AUTO",
                 () -> new BenchmarkWorkload(
-                        base.sending(), base.consuming(), base.destinations(), base.content(), base.span(), false, 1));
+                        base.producerSettings(), base.consuming(), base.destinations(), base.messageSettings(), base.durations(), false, 1));
     }
 
     @Test

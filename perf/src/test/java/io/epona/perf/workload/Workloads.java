@@ -5,11 +5,11 @@ import java.util.List;
 
 /** Small workloads for tests, to be changed in one point each. */
 public record Workloads(
-        BenchmarkProducerSettings sending,
+        BenchmarkProducerSettings producerSettings,
         BenchmarkConsumerSettings consuming,
         BenchmarkDestinationSettings places,
-        BenchmarkMessageSettings content,
-        BenchmarkDurationSettings span,
+        BenchmarkMessageSettings messageSettings,
+        BenchmarkDurationSettings durations,
         boolean isXa) {
     /** One producer, one consumer, one queue, small messages, at most {@code messages} of them. */
     public static Workloads of(long messages) {
@@ -24,32 +24,32 @@ public record Workloads(
 
     /** The workload. */
     public BenchmarkWorkload build() {
-        return new BenchmarkWorkload(sending, consuming, places, content, span, isXa, 0);
+        return new BenchmarkWorkload(producerSettings, consuming, places, messageSettings, durations, isXa, 0);
     }
 
     /** Replaces the producer settings. */
     public Workloads with(BenchmarkProducerSettings other) {
-        return new Workloads(other, consuming, places, content, span, isXa);
+        return new Workloads(other, consuming, places, messageSettings, durations, isXa);
     }
 
     /** Replaces the consumer settings. */
     public Workloads with(BenchmarkConsumerSettings other) {
-        return new Workloads(sending, other, places, content, span, isXa);
+        return new Workloads(producerSettings, other, places, messageSettings, durations, isXa);
     }
 
     /** Replaces the destinations. */
     public Workloads with(BenchmarkDestinationSettings other) {
-        return new Workloads(sending, consuming, other, content, span, isXa);
+        return new Workloads(producerSettings, consuming, other, messageSettings, durations, isXa);
     }
 
     /** Replaces the message content. */
     public Workloads with(BenchmarkMessageSettings other) {
-        return new Workloads(sending, consuming, places, other, span, isXa);
+        return new Workloads(producerSettings, consuming, places, other, durations, isXa);
     }
 
     /** Replaces the span. */
     public Workloads with(BenchmarkDurationSettings other) {
-        return new Workloads(sending, consuming, places, content, other, isXa);
+        return new Workloads(producerSettings, consuming, places, messageSettings, other, isXa);
     }
 
     /** Uses XA transactions of this many messages for both producers and consumers. */
@@ -58,8 +58,8 @@ public record Workloads(
                 new BenchmarkProducerSettings(1, 0, 0, batch, true, 0),
                 new BenchmarkConsumerSettings(1, Acknowledge.TRANSACTED, batch, false, false),
                 places,
-                content,
-                span,
+                messageSettings,
+                durations,
                 true);
     }
 }

@@ -25,7 +25,7 @@ final class MdbDeliverySession implements MessageListener {
     private final MessageEndpointFactory endpoints;
     private final String bean;
     private final MdbStopSignal stop;
-    private final MdbDeliveryFailureLog faults;
+    private final MdbDeliveryFailureLog failures;
     private final Session session;
     /** Null without a transaction. */
     private final XAResource resource;
@@ -36,13 +36,13 @@ final class MdbDeliverySession implements MessageListener {
             MessageEndpointFactory endpoints,
             String bean,
             MdbStopSignal stop,
-            MdbDeliveryFailureLog faults,
+            MdbDeliveryFailureLog failures,
             Session session,
             XAResource resource) {
         this.endpoints = endpoints;
         this.bean = bean;
         this.stop = stop;
-        this.faults = faults;
+        this.failures = failures;
         this.session = session;
         this.resource = resource;
     }
@@ -71,24 +71,24 @@ final class MdbDeliverySession implements MessageListener {
      */
     static MdbDeliverySession open(
             XAConnection connection,
-            MdbDestination source,
+            MdbDestination destination,
             MessageEndpointFactory endpoints,
             String bean,
             MdbStopSignal stop,
-            MdbDeliveryFailureLog faults,
+            MdbDeliveryFailureLog failures,
             UnaryOperator<XAResource> resources)
             throws JMSException, ResourceException {
         boolean isTransacted = isTransacted(endpoints);
-        boolean isDupsOk = AdapterPropertyValues.is(source.spec().acknowledgeMode(), AdapterPropertyValues.DUPS_OK);
+        boolean isDupsOk = AdapterPropertyValues.is(destination.config().acknowledgeMode(), AdapterPropertyValues.DUPS_OK);
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
         XAResource resource = isTransacted ? resources.apply(((XASession) session).getXAResource()) : null;
-        MdbDeliverySession opened = new MdbDeliverySession(endpoints, bean, stop, faults, session, resource);
+        MdbDeliverySession opened = new MdbDeliverySession(endpoints, bean, stop, failures, session, resource);
         boolean isOpen = false;
         try {
             opened.endpoint = endpoints.createEndpoint(resource);
-            source.createConsumer(session, connection.getClientID() != null).setMessageListener(opened);
+            destination.createConsumer(session, connection.getClientID() != null).setMessageListener(opened);
             isOpen = true;
             return opened;
         } finally {
@@ -150,7 +150,7 @@ final class MdbDeliverySession implements MessageListener {
                 endpoint.beforeDelivery(ON_MESSAGE);
                 return;
             } catch (NoSuchMethodException | ResourceException | RuntimeException e) {
-                faults.report("server cannot begin a transaction", e);
+                failures.report("server cannot begin a transaction", e);
             }
             if (!stop.awaitRetry()) {
                 throw new MdbRedeliveryException("bean is being stopped");
@@ -165,7 +165,7 @@ final class MdbDeliverySession implements MessageListener {
             endpoint = endpoints.createEndpoint(resource);
             former.release();
         } catch (UnavailableException | RuntimeException e) {
-            faults.report("server has no instance of the bean", e);
+            failures.report("server has no instance of the bean", e);
         }
     }
 
@@ -173,7 +173,7 @@ final class MdbDeliverySession implements MessageListener {
         try {
             endpoint.afterDelivery();
         } catch (ResourceException | RuntimeException e) {
-            faults.report("delivery transaction failed", e);
+            failures.report("delivery transaction failed", e);
         }
     }
 }

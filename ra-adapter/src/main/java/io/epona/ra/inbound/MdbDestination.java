@@ -21,13 +21,13 @@ import javax.naming.NamingException;
 /**
  * The destination and subscription from which a bean consumes.
  *
- * @param spec the bean's activation properties
+ * @param config the bean's activation properties
  * @param subscription the name of its durable or shared subscription, if it has one
  * @param destination the queue or topic
  * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's destination
  */
 public record MdbDestination(
-        MdbActivationConfig spec, String subscription, EponaDestination destination, boolean isUnbound) {
+        MdbActivationConfig config, String subscription, EponaDestination destination, boolean isUnbound) {
     /**
      * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only during
      * endpoint activation.
@@ -35,55 +35,55 @@ public record MdbDestination(
      * @throws NamingException if a JNDI name is not bound, as yet
      * @throws InvalidPropertyException if the properties name no destination that the bean can consume from
      */
-    static MdbDestination of(MdbActivationConfig spec, MdbMetadata bean)
+    static MdbDestination of(MdbActivationConfig config, MdbMetadata metadata)
             throws NamingException, InvalidPropertyException {
-        MdbDestination source;
+        MdbDestination mdbDestination;
         try {
-            source = resolve(spec, bean, spec.subscriptionNameOr(bean.name()));
+            mdbDestination = resolve(config, metadata, config.subscriptionNameOr(metadata.name()));
         } catch (IllegalArgumentException e) {
             throw new InvalidPropertyException("bean's destination is not valid: " + e.getMessage(), e);
         }
-        EponaDestination found = source.destination;
-        if (spec.destinationType() != null && spec.isTopic() == found.isQueue()) {
+        EponaDestination found = mdbDestination.destination;
+        if (config.destinationType() != null && config.isTopic() == found.isQueue()) {
             throw AdapterPropertyValues.contradiction(
-                    "destinationType=" + spec.destinationType(), "destination=" + found);
-        } else if (found.isQueue() && spec.needsTopic()) {
+                    "destinationType=" + config.destinationType(), "destination=" + found);
+        } else if (found.isQueue() && config.needsTopic()) {
             throw new InvalidPropertyException("a queue has no subscriptions: name a topic, with destinationType="
                     + AdapterPropertyValues.TOPIC + ": destination=" + found);
         }
-        return source;
+        return mdbDestination;
     }
 
     /** Whether only a thread with the bean's naming context can look the destination up. */
-    static boolean hasScopedName(MdbActivationConfig spec, MdbMetadata bean) {
-        return Stream.of(spec.destinationLookup(), spec.destination(), bean.mappedName())
+    static boolean hasScopedName(MdbActivationConfig config, MdbMetadata metadata) {
+        return Stream.of(config.destinationLookup(), config.destination(), metadata.mappedName())
                 .anyMatch(name -> name != null && name.matches("java:(app|module|comp)/.*"));
     }
 
-    private static MdbDestination resolve(MdbActivationConfig spec, MdbMetadata bean, String subscription)
+    private static MdbDestination resolve(MdbActivationConfig config, MdbMetadata metadata, String subscription)
             throws NamingException, InvalidPropertyException {
-        String name = spec.destination();
-        if (!isEmpty(spec.destinationLookup())) {
-            return new MdbDestination(spec, subscription, lookUp(spec.destinationLookup()), false);
-        } else if (isEmpty(name) && bean.mappedName().isEmpty()) {
+        String name = config.destination();
+        if (!isEmpty(config.destinationLookup())) {
+            return new MdbDestination(config, subscription, lookUp(config.destinationLookup()), false);
+        } else if (isEmpty(name) && metadata.mappedName().isEmpty()) {
             throw new InvalidPropertyException("bean has no destination: set destination or destinationLookup");
         } else if (isEmpty(name) || name.startsWith("java:")) {
-            return new MdbDestination(spec, subscription, lookUp(isEmpty(name) ? bean.mappedName() : name), false);
+            return new MdbDestination(config, subscription, lookUp(isEmpty(name) ? metadata.mappedName() : name), false);
         }
         EponaDestination bound = null;
         boolean isUnbound = false;
         try {
             // JNDI would take a name with a colon for the URL of a remote naming service.
-            if (!Boolean.FALSE.equals(spec.useJndi()) && !name.contains(":")) {
+            if (!Boolean.FALSE.equals(config.useJndi()) && !name.contains(":")) {
                 bound = asEponaDestination(InitialContext.doLookup(name));
             }
         } catch (NamingException e) {
             isUnbound = e instanceof NameNotFoundException && name.contains("/");
         }
         if (bound == null) {
-            bound = spec.isTopic() ? new EponaTopic(name) : new EponaQueue(name);
+            bound = config.isTopic() ? new EponaTopic(name) : new EponaQueue(name);
         }
-        return new MdbDestination(spec, subscription, bound, isUnbound);
+        return new MdbDestination(config, subscription, bound, isUnbound);
     }
 
     private static EponaDestination lookUp(String jndiName) throws NamingException, InvalidPropertyException {
@@ -121,7 +121,7 @@ public record MdbDestination(
     }
 
     int sessionCount() {
-        return spec.sessionCount(!destination.isQueue());
+        return config.sessionCount(!destination.isQueue());
     }
 
     /**
@@ -130,14 +130,14 @@ public record MdbDestination(
      * @param hasClientId whether the session's connection has a client id
      */
     MessageConsumer createConsumer(Session session, boolean hasClientId) throws JMSException {
-        String selector = spec.messageSelector();
-        if (!(destination instanceof Topic topic) || !spec.isDurable() && !spec.isShared()) {
+        String selector = config.messageSelector();
+        if (!(destination instanceof Topic topic) || !config.isDurable() && !config.isShared()) {
             return session.createConsumer(destination, selector);
-        } else if (!spec.isDurable()) {
+        } else if (!config.isDurable()) {
             return session.createSharedConsumer(topic, subscription, selector);
         }
         // Only a shared durable subscription can do without a client id.
-        return spec.isShared() || !hasClientId
+        return config.isShared() || !hasClientId
                 ? session.createSharedDurableConsumer(topic, subscription, selector)
                 : session.createDurableConsumer(topic, subscription, selector, false);
     }

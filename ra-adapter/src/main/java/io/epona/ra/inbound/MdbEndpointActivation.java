@@ -41,17 +41,17 @@ public final class MdbEndpointActivation {
     private final EponaRuntime runtime;
     private final MdbXaResourceFactory xaResources;
     private final MessageEndpointFactory endpoints;
-    private final MdbActivationConfig spec;
+    private final MdbActivationConfig config;
     private final MdbMetadata declared;
     private final String name;
     /** The server's context class loader for this bean, needed for its JNDI lookups. */
     private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
 
-    private final MdbDeliveryFailureLog faults;
+    private final MdbDeliveryFailureLog failures;
     private final MdbStopSignal stop = new MdbStopSignal();
     private final List<MdbDeliverySession> sessions = new ArrayList<>();
     private XAConnection connection;
-    private MdbDestination source;
+    private MdbDestination destination;
     private UnaryOperator<XAResource> resources;
     private boolean isOpening;
     private int lookupsLeft;
@@ -60,16 +60,16 @@ public final class MdbEndpointActivation {
             EponaRuntime runtime,
             MdbXaResourceFactory xaResources,
             MessageEndpointFactory endpoints,
-            MdbActivationConfig spec,
+            MdbActivationConfig config,
             MdbMetadata declared) {
         this.runtime = runtime;
         this.xaResources = xaResources;
         this.endpoints = endpoints;
-        this.spec = spec;
+        this.config = config;
         this.declared = declared;
         name = declared.name();
-        faults = new MdbDeliveryFailureLog(name);
-        lookupsLeft = spec.isDurable() ? DURABLE_LOOKUP_RETRIES : LOOKUP_RETRIES;
+        failures = new MdbDeliveryFailureLog(name);
+        lookupsLeft = config.isDurable() ? DURABLE_LOOKUP_RETRIES : LOOKUP_RETRIES;
     }
 
     /**
@@ -80,13 +80,13 @@ public final class MdbEndpointActivation {
      */
     public synchronized void resolve() throws InvalidPropertyException {
         try {
-            source = MdbDestination.of(spec, declared);
+            destination = MdbDestination.of(config, declared);
         } catch (NamingException e) {
             LOG.debug("destination is not bound yet: bean={}", name, e);
         }
         try {
-            spec.lookUpFactory();
-            spec.connectionParameters().xaFactory(runtime);
+            config.lookUpFactory();
+            config.connectionParameters().xaFactory(runtime);
         } catch (NamingException e) {
             LOG.debug("connection factory is not bound yet: bean={}", name, e);
         } catch (IllegalArgumentException | JMSRuntimeException e) {
@@ -124,40 +124,40 @@ public final class MdbEndpointActivation {
 
     private boolean tryOpen() {
         try {
-            if (source == null || isAwaitingBinding()) {
+            if (destination == null || isAwaitingBinding()) {
                 lookUpAgain();
             }
-            if (isAwaitingBinding() && spec.isDurable()) {
+            if (isAwaitingBinding() && config.isDurable()) {
                 // Subscribing to the wrong topic would replace the subscription, and delete its messages.
                 return false;
             }
             if (connection == null) {
                 connect();
             }
-            while (sessions.size() < source.sessionCount()) {
-                sessions.add(MdbDeliverySession.open(connection, source, endpoints, name, stop, faults, resources));
+            while (sessions.size() < destination.sessionCount()) {
+                sessions.add(MdbDeliverySession.open(connection, destination, endpoints, name, stop, failures, resources));
             }
-            faults.reportResumed();
+            failures.reportResumed();
             return !isAwaitingBinding();
         } catch (UnavailableException e) {
             if (sessions.isEmpty()) {
-                faults.report("server has no instance of the bean", e);
+                failures.report("server has no instance of the bean", e);
             }
         } catch (JMSException | ResourceException | NamingException | RuntimeException e) {
-            faults.report("bean gets no messages", e);
+            failures.report("bean gets no messages", e);
             close();
         }
         return false;
     }
 
     private boolean isAwaitingBinding() {
-        return source.isUnbound() && lookupsLeft > 0;
+        return destination.isUnbound() && lookupsLeft > 0;
     }
 
     private void lookUpAgain() throws NamingException, ResourceException {
         lookupsLeft--;
-        source = MdbDestination.hasScopedName(spec, declared) ? lookUpInBean() : MdbDestination.of(spec, declared);
-        if (!source.isUnbound()) {
+        destination = MdbDestination.hasScopedName(config, declared) ? lookUpInBean() : MdbDestination.of(config, declared);
+        if (!destination.isUnbound()) {
             close();
         }
     }
@@ -171,7 +171,7 @@ public final class MdbEndpointActivation {
         try {
             endpoint.beforeDelivery(MdbDeliverySession.ON_MESSAGE);
             try {
-                return MdbDestination.of(spec, declared);
+                return MdbDestination.of(config, declared);
             } finally {
                 endpoint.afterDelivery();
             }
@@ -183,43 +183,43 @@ public final class MdbEndpointActivation {
     }
 
     private void connect() throws JMSException, NamingException, InvalidPropertyException {
-        ConnectionParameters common = spec.connectionParameters();
-        String clientId = spec.connectionClientId();
-        ConnectionParameters account = clientId == null ? common : common.withClientId(clientId);
-        configureRedelivery(account);
+        ConnectionParameters common = config.connectionParameters();
+        String clientId = config.connectionClientId();
+        ConnectionParameters parameters = clientId == null ? common : common.withClientId(clientId);
+        configureRedelivery(parameters);
         resources = xaResources.wrapperFor(common, endpoints.getClass().getClassLoader());
-        connection = account.withPrefetch(spec.prefetch())
+        connection = parameters.withPrefetch(config.prefetch())
                 .withConnectionName(name)
                 .xaFactory(runtime)
                 .createXAConnection();
         XAConnection connected = connection;
         connection.setExceptionListener(failure -> runInNewThread(() -> reopen(connected, failure)));
         connection.start();
-        LOG.info("bean is connected: bean={} destination={} {}", name, source.destination(), account);
+        LOG.info("bean is connected: bean={} destination={} {}", name, destination.destination(), parameters);
     }
 
     /** Reconnects after the client has reported that the connection failed permanently. */
     private synchronized void reopen(XAConnection failed, JMSException failure) {
         if (connection == failed && !stop.isRequested()) {
-            faults.report("bean gets no messages", failure);
+            failures.report("bean gets no messages", failure);
             close();
             start();
         }
     }
 
-    private void configureRedelivery(ConnectionParameters account) throws JMSException {
+    private void configureRedelivery(ConnectionParameters parameters) throws JMSException {
         Map<String, String> properties = new HashMap<>();
-        put(properties, "maxDeliveries", spec.maxDeliveries());
-        put(properties, "redeliveryDelayMs", spec.redeliveryDelayMs());
-        put(properties, "deadLetterQueue", spec.deadLetterQueue());
+        put(properties, "maxDeliveries", config.maxDeliveries());
+        put(properties, "redeliveryDelayMs", config.redeliveryDelayMs());
+        put(properties, "deadLetterQueue", config.deadLetterQueue());
         if (properties.isEmpty()) {
             return;
         }
-        try (EponaAdmin admin = EponaAdmin.connect(account.url(), account.userName(), account.password())) {
-            if (source.destination().isQueue()) {
-                admin.setQueueProperties(source.destination().name(), true, properties);
+        try (EponaAdmin admin = EponaAdmin.connect(parameters.url(), parameters.userName(), parameters.password())) {
+            if (destination.destination().isQueue()) {
+                admin.setQueueProperties(destination.destination().name(), true, properties);
             } else {
-                admin.setTopicProperties(source.destination().name(), true, properties);
+                admin.setTopicProperties(destination.destination().name(), true, properties);
             }
         }
     }

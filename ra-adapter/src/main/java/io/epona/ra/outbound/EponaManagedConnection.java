@@ -32,7 +32,7 @@ public final class EponaManagedConnection implements ManagedConnection {
     private final List<ConnectionEventListener> listeners = new CopyOnWriteArrayList<>();
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isFailed = new AtomicBoolean();
-    private final ManagedConnectionXaResource enlistment;
+    private final ManagedConnectionXaResource xaResource;
     private final LocalTransaction local;
 
     /**
@@ -45,8 +45,8 @@ public final class EponaManagedConnection implements ManagedConnection {
             Object account, ManagedConnectionMetaData metaData, Supplier<PoolableXAContext> connector) {
         this.account = account;
         this.metaData = metaData;
-        this.enlistment = new ManagedConnectionXaResource(() -> new PhysicalConnection(connector.get(), this::fail));
-        this.local = new OnePhaseLocalTransaction(enlistment);
+        this.xaResource = new ManagedConnectionXaResource(() -> new PhysicalConnection(connector.get(), this::fail));
+        this.local = new OnePhaseLocalTransaction(xaResource);
     }
 
     /** The server is notified only if the connection is in use; an idle one is no longer matched. */
@@ -64,11 +64,11 @@ public final class EponaManagedConnection implements ManagedConnection {
 
     /** Whether the connection has failed permanently. Does not block. */
     public boolean hasFailed() {
-        return isFailed.get() || enlistment.own().hasFailed();
+        return isFailed.get() || xaResource.own().hasFailed();
     }
 
-    ManagedConnectionXaResource enlistment() {
-        return enlistment;
+    ManagedConnectionXaResource xaResource() {
+        return xaResource;
     }
 
     void release(Lease lease) {
@@ -82,7 +82,7 @@ public final class EponaManagedConnection implements ManagedConnection {
     @Override
     public Object getConnection(Subject subject, ConnectionRequestInfo request) throws ResourceException {
         try {
-            enlistment.checkOut();
+            xaResource.checkOut();
         } catch (JMSRuntimeException e) {
             throw new ResourceException("no connection: " + account + " cause=" + e.getMessage(), e);
         }
@@ -113,22 +113,22 @@ public final class EponaManagedConnection implements ManagedConnection {
     @Override
     public void cleanup() {
         endLeases();
-        if (!enlistment.reset()) {
+        if (!xaResource.reset()) {
             isFailed.set(true);
         }
-        enlistment.own().checkIn();
+        xaResource.own().checkIn();
     }
 
     @Override
     public void destroy() {
         endLeases();
-        enlistment.reset();
-        enlistment.own().detach();
+        xaResource.reset();
+        xaResource.own().detach();
     }
 
     @Override
     public XAResource getXAResource() {
-        return enlistment;
+        return xaResource;
     }
 
     @Override

@@ -28,7 +28,7 @@ import jakarta.resource.spi.ConnectionRequestInfo;
 public final class PooledConnectionHandle implements XAQueueConnection, XATopicConnection {
     private final PooledConnectionSource source;
     private final ConnectionRequestInfo request;
-    private final SessionMessagingDomain kind;
+    private final SessionMessagingDomain domain;
     private final String clientId;
     private PooledSessionHandle session;
     /** Pins the physical connection that owns the temporary destinations; null if there are none. */
@@ -41,18 +41,18 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
     public PooledConnectionHandle(
             PooledConnectionSource source,
             ConnectionRequestInfo request,
-            SessionMessagingDomain kind,
+            SessionMessagingDomain domain,
             String clientId) {
         this.source = source;
         this.request = request;
-        this.kind = kind;
+        this.domain = domain;
         this.clientId = clientId;
     }
 
     /** Opens the session and wraps it and this connection in a context. May block on the pool. */
     public XAJMSContext asContext(int mode) {
         try {
-            return PooledJmsContextHandle.of(this, open(kind, mode));
+            return PooledJmsContextHandle.of(this, open(domain, mode));
         } catch (JMSException e) {
             throw JmsExceptionFactory.unchecked(e);
         }
@@ -107,7 +107,7 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
 
     @Override
     public XASession createXASession() throws JMSException {
-        return open(kind, Session.AUTO_ACKNOWLEDGE);
+        return open(domain, Session.AUTO_ACKNOWLEDGE);
     }
 
     @Override
@@ -122,17 +122,17 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
 
     @Override
     public Session createSession(boolean isTransacted, int mode) throws JMSException {
-        return open(kind, isTransacted ? Session.SESSION_TRANSACTED : mode);
+        return open(domain, isTransacted ? Session.SESSION_TRANSACTED : mode);
     }
 
     @Override
     public Session createSession(int mode) throws JMSException {
-        return open(kind, mode);
+        return open(domain, mode);
     }
 
     @Override
     public Session createSession() throws JMSException {
-        return open(kind, Session.AUTO_ACKNOWLEDGE);
+        return open(domain, Session.AUTO_ACKNOWLEDGE);
     }
 
     @Override
@@ -189,7 +189,7 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
         if (session != null) {
             return JmsExceptionTranslator.get(() -> session.context().getMetaData());
         }
-        PooledSessionHandle asked = open(kind, Session.AUTO_ACKNOWLEDGE);
+        PooledSessionHandle asked = open(domain, Session.AUTO_ACKNOWLEDGE);
         try {
             return JmsExceptionTranslator.get(() -> asked.context().getMetaData());
         } finally {

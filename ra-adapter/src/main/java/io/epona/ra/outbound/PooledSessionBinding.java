@@ -92,7 +92,7 @@ final class PooledSessionBinding {
             return false;
         }
         BranchXid branch = physical.branch();
-        return branch == null ? !wasEnlisted : connection.enlistment().isInTransactionOf(branch);
+        return branch == null ? !wasEnlisted : connection.xaResource().isInTransactionOf(branch);
     }
 
     private void bind(Object key) throws JMSException {
@@ -104,9 +104,9 @@ final class PooledSessionBinding {
                 throw JmsExceptionFactory.of(
                         ErrorCode.CLOSED, "the server closed the pooled connection during allocation");
             }
-            ManagedConnectionXaResource enlistment = connection.enlistment();
-            physical = pin == null ? enlistment.own() : pin.connection();
-            enlistment.join(physical);
+            ManagedConnectionXaResource xaResource = connection.xaResource();
+            physical = pin == null ? xaResource.own() : pin.connection();
+            xaResource.join(physical);
             if (key == null) {
                 JmsExceptionTranslator.run(physical.context()::forgetEndedBranch);
             }
@@ -168,7 +168,7 @@ final class PooledSessionBinding {
     /** The resource that the server enlists for this session. */
     synchronized XAResource resource() throws JMSException {
         current();
-        return connection.enlistment();
+        return connection.xaResource();
     }
 
     boolean isInTransaction() throws JMSException {

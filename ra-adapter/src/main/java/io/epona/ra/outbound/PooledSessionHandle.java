@@ -42,14 +42,14 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     private final SessionOpenConsumers consumers = new SessionOpenConsumers();
     private final PooledConnectionHandle connection;
     private final PooledSessionBinding binding;
-    private final SessionMessagingDomain kind;
+    private final SessionMessagingDomain domain;
     /** The acknowledge mode that is reported outside a transaction. */
     private final int mode;
 
-    PooledSessionHandle(PooledConnectionHandle connection, SessionMessagingDomain kind, int mode) {
+    PooledSessionHandle(PooledConnectionHandle connection, SessionMessagingDomain domain, int mode) {
         this.connection = connection;
         this.binding = connection.newBinding(this::close);
-        this.kind = kind;
+        this.domain = domain;
         this.mode = mode == Session.DUPS_OK_ACKNOWLEDGE ? mode : Session.AUTO_ACKNOWLEDGE;
     }
 
@@ -288,7 +288,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.QUEUES, "createSharedConsumer");
+        domain.rejectIf(SessionMessagingDomain.QUEUES, "createSharedConsumer");
         return consumer(topic, false, () -> pinnedContext().createSharedConsumer(topic, name, selector));
     }
 
@@ -300,7 +300,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     @Override
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.QUEUES, "createDurableSubscriber");
+        domain.rejectIf(SessionMessagingDomain.QUEUES, "createDurableSubscriber");
         return consumer(
                 topic, isNoLocal, () -> pinnedContext().createDurableConsumer(topic, name, selector, isNoLocal));
     }
@@ -323,19 +323,19 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.QUEUES, "createSharedDurableConsumer");
+        domain.rejectIf(SessionMessagingDomain.QUEUES, "createSharedDurableConsumer");
         return consumer(topic, false, () -> pinnedContext().createSharedDurableConsumer(topic, name, selector));
     }
 
     @Override
     public Queue createQueue(String name) throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.TOPICS, "createQueue");
+        domain.rejectIf(SessionMessagingDomain.TOPICS, "createQueue");
         return get(() -> context().createQueue(name));
     }
 
     @Override
     public Topic createTopic(String name) throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.QUEUES, "createTopic");
+        domain.rejectIf(SessionMessagingDomain.QUEUES, "createTopic");
         return get(() -> context().createTopic(name));
     }
 
@@ -346,7 +346,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.TOPICS, "createBrowser");
+        domain.rejectIf(SessionMessagingDomain.TOPICS, "createBrowser");
         QueueBrowser browser = get(() -> pinnedContext().createBrowser(queue, selector));
         opened(browser::close);
         return browser;
@@ -354,7 +354,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public TemporaryQueue createTemporaryQueue() throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.TOPICS, "createTemporaryQueue");
+        domain.rejectIf(SessionMessagingDomain.TOPICS, "createTemporaryQueue");
         TemporaryQueue queue = get(() -> pinnedContext().createTemporaryQueue());
         registerTemporary(queue, queue::delete);
         return queue;
@@ -362,7 +362,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public TemporaryTopic createTemporaryTopic() throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.QUEUES, "createTemporaryTopic");
+        domain.rejectIf(SessionMessagingDomain.QUEUES, "createTemporaryTopic");
         TemporaryTopic topic = get(() -> pinnedContext().createTemporaryTopic());
         registerTemporary(topic, topic::delete);
         return topic;
@@ -377,7 +377,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public void unsubscribe(String name) throws JMSException {
-        kind.rejectIf(SessionMessagingDomain.QUEUES, "unsubscribe");
+        domain.rejectIf(SessionMessagingDomain.QUEUES, "unsubscribe");
         JmsExceptionTranslator.run(() -> context().unsubscribe(name));
     }
 }

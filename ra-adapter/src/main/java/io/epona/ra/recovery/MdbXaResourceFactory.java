@@ -17,8 +17,8 @@ public final class MdbXaResourceFactory {
     private final Map<String, ConnectionManager> pools = new ConcurrentHashMap<>();
 
     /** Registers the pool of a connection factory. Its JNDI name is available once the factory is bound. */
-    public void addPool(ConnectionParameters account, ConnectionManager pool) {
-        pools.put(account.url(), pool);
+    public void addPool(ConnectionParameters parameters, ConnectionManager pool) {
+        pools.put(parameters.url(), pool);
     }
 
     /**
@@ -26,12 +26,12 @@ public final class MdbXaResourceFactory {
      *
      * @param server the server's class loader
      */
-    public UnaryOperator<XAResource> wrapperFor(ConnectionParameters account, ClassLoader server) {
+    public UnaryOperator<XAResource> wrapperFor(ConnectionParameters parameters, ClassLoader server) {
         Class<?> type = WildFlyBridgeClassLoader.namedResource(server);
         if (type == null) {
             return MdbXaResource::new;
         }
-        Supplier<String> name = () -> nameOf(pools.get(account.url()));
+        Supplier<String> name = () -> nameOf(pools.get(parameters.url()));
         return resource -> {
             try {
                 return (XAResource) type.getConstructors()[0].newInstance(resource, name);

@@ -28,14 +28,14 @@ public final class XaRecoveryConnections {
      *
      * @throws JMSRuntimeException if the broker is unreachable or rejects the user
      */
-    public synchronized XAResource resource(ConnectionParameters account) {
-        RecoveryConnection connection = connections.get(account);
+    public synchronized XAResource resource(ConnectionParameters parameters) {
+        RecoveryConnection connection = connections.get(parameters);
         if (connection == null || connection.context().hasFailed()) {
-            close(connections.remove(account));
+            close(connections.remove(parameters));
             PoolableXAContext context =
-                    account.withConnectionName("recovery").xaFactory(runtime).createXAContext();
+                    parameters.withConnectionName("recovery").xaFactory(runtime).createXAContext();
             connection = new RecoveryConnection(context, new MdbXaResource(context.getXAResource()));
-            connections.put(account, connection);
+            connections.put(parameters, connection);
         }
         return connection.resource();
     }

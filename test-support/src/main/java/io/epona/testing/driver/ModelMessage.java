@@ -14,7 +14,7 @@ public record ModelMessage(
         int priority,
         long deliveryTimeMs,
         long expirationMs,
-        ModelMessageProperties labels,
+        ModelMessageProperties properties,
         SeededTestMessageBody body) {
     public static final String ID = "id";
     public static final int DEFAULT_PRIORITY = 4;
@@ -25,12 +25,12 @@ public record ModelMessage(
     }
 
     public ModelMessage asPersistent() {
-        return new ModelMessage(id, destination, true, priority, deliveryTimeMs, expirationMs, labels, body);
+        return new ModelMessage(id, destination, true, priority, deliveryTimeMs, expirationMs, properties, body);
     }
 
     /** The same message in another queue. */
     public ModelMessage movedTo(ModelDestinationName queue, long newExpirationMs) {
-        return new ModelMessage(id, queue, isPersistent, priority, deliveryTimeMs, newExpirationMs, labels, body);
+        return new ModelMessage(id, queue, isPersistent, priority, deliveryTimeMs, newExpirationMs, properties, body);
     }
 
     @Override
@@ -39,6 +39,6 @@ public record ModelMessage(
                 + (priority == DEFAULT_PRIORITY ? "" : " priority=" + priority)
                 + (deliveryTimeMs == 0 ? "" : " deliveryTimeMs=" + deliveryTimeMs)
                 + (expirationMs == 0 ? "" : " expirationMs=" + expirationMs)
-                + (labels.equals(ModelMessageProperties.NONE) ? "" : " " + labels) + " length=" + body.length() + ")";
+                + (properties.equals(ModelMessageProperties.NONE) ? "" : " " + properties) + " length=" + body.length() + ")";
     }
 }

@@ -24,6 +24,6 @@ public enum ModelSelector {
     }
 
     public boolean selects(ModelMessage message) {
-        return colors.test(message.labels().color());
+        return colors.test(message.properties().color());
     }
 }

@@ -66,9 +66,9 @@ public interface ModelTestClientDriver {
 
     ModelTestBrokerResponse unsubscribe(int client, String subscription);
 
-    void createTemporary(int client, ModelDestinationName address);
+    void createTemporary(int client, ModelDestinationName destination);
 
-    ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName address);
+    ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName destination);
 
     /** Closes a client that holds no message, and starts another with the same number. */
     void reconnect(int client);

@@ -109,29 +109,29 @@ public final class BrokerReferenceModel {
         transactions.prepare(branch, session, consumed, sender(session), isChecked);
     }
 
-    public void createTemporary(int client, ModelDestinationName address) {
-        topology.create(address).owner = client;
+    public void createTemporary(int client, ModelDestinationName modelDestinationName) {
+        topology.create(modelDestinationName).owner = client;
     }
 
     /** The consumers that end with a destination. */
-    public List<ModelConsumer> consumersOf(ModelDestinationName address) {
+    public List<ModelConsumer> consumersOf(ModelDestinationName modelDestinationName) {
         return consumers.all().stream()
-                .filter(consumer -> consumer.source.address.equals(address))
+                .filter(consumer -> consumer.source.modelDestinationName.equals(modelDestinationName))
                 .toList();
     }
 
     /** Deletes a destination. Clients that consumed from it lose their connection, and resume. */
-    public void delete(ModelDestinationName address) {
+    public void delete(ModelDestinationName modelDestinationName) {
         Set<Integer> disconnected = new TreeSet<>();
-        for (ModelConsumer consumer : consumersOf(address)) {
+        for (ModelConsumer consumer : consumersOf(modelDestinationName)) {
             if (!consumer.isClosed) {
                 disconnected.add(consumer.session().client());
             }
             consumers.close(consumer, List.of());
             consumer.held().forEach(consumers::giveBack);
         }
-        topology.delete(address);
-        transactions.onDeleted(address);
+        topology.delete(modelDestinationName);
+        transactions.onDeleted(modelDestinationName);
         disconnected.forEach(this::resume);
     }
 
@@ -147,7 +147,7 @@ public final class BrokerReferenceModel {
         transactions.abandon(client);
         topology.destinations().stream()
                 .filter(destination -> destination.owner == client)
-                .forEach(destination -> topology.delete(destination.address));
+                .forEach(destination -> topology.delete(destination.modelDestinationName));
         connections[client] = ++lastConnection;
     }
 
@@ -199,7 +199,7 @@ public final class BrokerReferenceModel {
 
     public boolean hasAgeLimit() {
         return topology.destinations.keySet().stream()
-                .anyMatch(address -> topology.policy(address).number("maxAgeMs") > 0);
+                .anyMatch(modelDestinationName -> topology.policy(modelDestinationName).number("maxAgeMs") > 0);
     }
 
     /** Whether a restart loses anything. */
@@ -252,7 +252,7 @@ public final class BrokerReferenceModel {
             ModelConsumer consumer = consumers.get(unexplained.get(0).consumer());
             throw new ModelViolation(
                     "delivered message is not ready there",
-                    unexplained + (consumer == null ? "" : topology.describe(consumer.source.address)));
+                    unexplained + (consumer == null ? "" : topology.describe(consumer.source.modelDestinationName)));
         }
         if (isComplete) {
             checkConsumersWithCredit(delivered);
@@ -263,8 +263,8 @@ public final class BrokerReferenceModel {
 
     /** A queue that gets dead letters serves its consumers before it evicts any, so queues go one at a time. */
     private boolean evict(List<ModelQueue> sources) {
-        return anyOf(sources, source -> source.terms != null && lifecycle.evict(source))
-                || sources.stream().anyMatch(source -> source.terms == null && lifecycle.evict(source));
+        return anyOf(sources, source -> source.spec != null && lifecycle.evict(source))
+                || sources.stream().anyMatch(source -> source.spec == null && lifecycle.evict(source));
     }
 
     private static boolean anyOf(List<ModelQueue> sources, Predicate<ModelQueue> action) {
@@ -309,12 +309,12 @@ public final class BrokerReferenceModel {
     private void adoptOrder(Function<ModelDestinationName, List<ModelTestObservedDelivery>> browser) {
         Map<ModelQueue, List<ModelMessageCopy>> byQueue = new LinkedHashMap<>();
         topology.unordered.stream()
-                .filter(copy -> copy.source.terms == null && copy.state != ModelMessageCopy.State.GONE)
+                .filter(copy -> copy.source.spec == null && copy.state != ModelMessageCopy.State.GONE)
                 .forEach(copy -> byQueue.computeIfAbsent(copy.source, queue -> new ArrayList<>())
                         .add(copy));
         byQueue.forEach((queue, copies) -> {
             if (copies.size() > 1) {
-                adoptOrder(copies, browser.apply(queue.address));
+                adoptOrder(copies, browser.apply(queue.modelDestinationName));
             }
         });
     }
@@ -338,7 +338,7 @@ public final class BrokerReferenceModel {
             });
         }
         // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
-        boolean isByLength = topology.policy(copies.get(0).source.address).number("maxBytes") > 0;
+        boolean isByLength = topology.policy(copies.get(0).source.modelDestinationName).number("maxBytes") > 0;
         List<ModelMessageCopy> departed = new ArrayList<>(unseen);
         departed.sort(Comparator.comparingInt(
                 copy -> isByLength ? copy.message().body().length() : 0));
@@ -365,14 +365,14 @@ public final class BrokerReferenceModel {
                 expected.equals(listed.keySet()),
                 "other destinations exist",
                 () -> "expected=" + expected + " got=" + listed.keySet());
-        for (ModelDestinationName address : expected) {
+        for (ModelDestinationName modelDestinationName : expected) {
             ModelTestObservedDestination state =
-                    DestinationTopologyModel.stateOf(topology.sourcesOf(address), topology.find(address).properties);
-            ModelTestObservedDestination got = listed.get(address);
+                    DestinationTopologyModel.stateOf(topology.sourcesOf(modelDestinationName), topology.find(modelDestinationName).properties);
+            ModelTestObservedDestination got = listed.get(modelDestinationName);
             ModelViolation.unless(
                     state.equals(got),
                     got.messages() < state.messages() ? "messages are missing" : "destination differs",
-                    () -> address + " expected=" + state + " got=" + got + topology.describe(address));
+                    () -> modelDestinationName + " expected=" + state + " got=" + got + topology.describe(modelDestinationName));
         }
     }
 }

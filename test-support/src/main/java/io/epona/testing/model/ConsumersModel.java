@@ -54,17 +54,17 @@ public final class ConsumersModel {
         String key = ModelQueue.keyOf(spec.session().client(), spec.subscription());
         return topology.subscriptions.stream()
                 .filter(each -> spec.kind().isShared()
-                        && each.terms.kind() == spec.kind()
+                        && each.spec.kind() == spec.kind()
                         && each.key().equals(key))
                 .findAny()
                 .orElse(null);
     }
 
     private static boolean hasTerms(ModelQueue subscription, ModelConsumerSpec spec) {
-        return subscription.terms.kind() == spec.kind()
-                && subscription.address.equals(spec.destination())
-                && subscription.terms.selector() == spec.selector()
-                && subscription.terms.isNoLocal() == spec.isNoLocal();
+        return subscription.spec.kind() == spec.kind()
+                && subscription.modelDestinationName.equals(spec.destination())
+                && subscription.spec.selector() == spec.selector()
+                && subscription.spec.isNoLocal() == spec.isNoLocal();
     }
 
     public boolean canOpen(ModelConsumerSpec spec) {
@@ -74,7 +74,7 @@ public final class ConsumersModel {
         } else if (hasTerms(named, spec)) {
             return spec.kind().isShared() || named.consumers.isEmpty();
         }
-        return named.terms.kind() == spec.kind() && named.isIdle() && topology.isUsable(spec.destination());
+        return named.spec.kind() == spec.kind() && named.isIdle() && topology.isUsable(spec.destination());
     }
 
     /** Whether the consumer would be rejected although its topic is missing, which the broker may create first. */
@@ -102,7 +102,7 @@ public final class ConsumersModel {
 
     void updateExclusivity(ModelQueue source) {
         ModelQueue.Exclusivity wanted =
-                "true".equals(topology.policy(source.address).text("exclusive"))
+                "true".equals(topology.policy(source.modelDestinationName).text("exclusive"))
                         ? ModelQueue.Exclusivity.ON
                         : ModelQueue.Exclusivity.OFF;
         source.exclusivity =
@@ -119,7 +119,7 @@ public final class ConsumersModel {
         consumer.credit = 0;
         source.consumers.remove(consumer);
         consumer.held().stream().filter(copy -> !seen.contains(copy)).forEach(this::giveBack);
-        if (source.terms != null && !source.isDurable() && source.consumers.isEmpty()) {
+        if (source.spec != null && !source.isDurable() && source.consumers.isEmpty()) {
             source.inDeliveryOrder().stream()
                     .filter(copy -> copy.holder != null)
                     .forEach(this::giveBack);

@@ -51,65 +51,65 @@ public final class DestinationTopologyModel {
     }
 
     /** Null if it does not exist. */
-    public ModelDestination find(ModelDestinationName address) {
-        return destinations.get(address);
+    public ModelDestination find(ModelDestinationName modelDestinationName) {
+        return destinations.get(modelDestinationName);
     }
 
-    public ModelDestination create(ModelDestinationName address) {
-        return destinations.computeIfAbsent(address, missing -> {
-            ModelDestination created = new ModelDestination(address);
-            created.retainedFromOrder = isRetainedAtAnyAge(address) ? 0 : Long.MAX_VALUE;
+    public ModelDestination create(ModelDestinationName modelDestinationName) {
+        return destinations.computeIfAbsent(modelDestinationName, missing -> {
+            ModelDestination created = new ModelDestination(modelDestinationName);
+            created.retainedFromOrder = isRetainedAtAnyAge(modelDestinationName) ? 0 : Long.MAX_VALUE;
             created.retainedSinceMs = nowMs;
             return created;
         });
     }
 
     /** Whether a client can use the destination, which is created then if it is missing. */
-    public boolean isUsable(ModelDestinationName address) {
-        return destinations.containsKey(address)
-                || address.isPattern()
-                || !address.isTemporary() && !setup.has(ModelTestFeature.NO_AUTO_CREATE);
+    public boolean isUsable(ModelDestinationName modelDestinationName) {
+        return destinations.containsKey(modelDestinationName)
+                || modelDestinationName.isPattern()
+                || !modelDestinationName.isTemporary() && !setup.has(ModelTestFeature.NO_AUTO_CREATE);
     }
 
     /** Creates the destination on use; null if it is missing and is not created. */
-    ModelDestination use(ModelDestinationName address) {
-        return isUsable(address) ? create(address) : null;
+    ModelDestination use(ModelDestinationName modelDestinationName) {
+        return isUsable(modelDestinationName) ? create(modelDestinationName) : null;
     }
 
     /** A null value unsets a property. */
-    public void setProperties(ModelDestinationName address, Map<String, String> changes) {
-        ModelDestination destination = create(address);
+    public void setProperties(ModelDestinationName modelDestinationName, Map<String, String> changes) {
+        ModelDestination destination = create(modelDestinationName);
         destination.properties.putAll(changes);
         destination.properties.values().removeIf(Objects::isNull);
-        if (!isRetainedAtAnyAge(address)) {
+        if (!isRetainedAtAnyAge(modelDestinationName)) {
             destination.retainedFromOrder = Long.MAX_VALUE;
         } else if (destination.retainedFromOrder == Long.MAX_VALUE) {
             destination.retainedFromOrder = lastOrder + 1;
             destination.retainedSinceMs = nowMs;
         }
-        destination.applyRetentionBytes(policy(address).number("retentionBytes"));
+        destination.applyRetentionBytes(policy(modelDestinationName).number("retentionBytes"));
     }
 
-    private boolean isRetainedAtAnyAge(ModelDestinationName address) {
-        ModelDestinationPolicy policy = policy(address);
+    private boolean isRetainedAtAnyAge(ModelDestinationName modelDestinationName) {
+        ModelDestinationPolicy policy = policy(modelDestinationName);
         long ms = policy.number("retentionMs");
         return ms == FOREVER_MS || ms == 0 && policy.number("retentionBytes") > 0;
     }
 
-    ModelDestinationPolicy policy(ModelDestinationName address) {
-        ModelDestination destination = destinations.get(address);
+    ModelDestinationPolicy policy(ModelDestinationName modelDestinationName) {
+        ModelDestination destination = destinations.get(modelDestinationName);
         return new ModelDestinationPolicy(
-                address, destination == null ? Map.of() : destination.properties, setup.patternSettings());
+                modelDestinationName, destination == null ? Map.of() : destination.properties, setup.patternSettings());
     }
 
     /** Whether limits or last values can remove or reject messages of the destination. */
-    public boolean isRestricted(ModelDestinationName address) {
-        return policy(address).hasLimit() || policy(address).hasLastValueKey();
+    public boolean isRestricted(ModelDestinationName modelDestinationName) {
+        return policy(modelDestinationName).hasLimit() || policy(modelDestinationName).hasLastValueKey();
     }
 
     /** Whether the destination is paused, or has a limit that keeps messages out. */
-    public boolean mayReject(ModelDestinationName address) {
-        ModelDestinationPolicy policy = policy(address);
+    public boolean mayReject(ModelDestinationName modelDestinationName) {
+        ModelDestinationPolicy policy = policy(modelDestinationName);
         return policy.pauses("senders") || policy.hasLimit() && !policy.evicts();
     }
 
@@ -117,8 +117,8 @@ public final class DestinationTopologyModel {
         isDiskFull = isFull;
     }
 
-    public boolean hasLastValueKey(ModelDestinationName address) {
-        return policy(address).hasLastValueKey();
+    public boolean hasLastValueKey(ModelDestinationName modelDestinationName) {
+        return policy(modelDestinationName).hasLastValueKey();
     }
 
     /** All queues and subscriptions. */
@@ -131,11 +131,11 @@ public final class DestinationTopologyModel {
     }
 
     /** The queue, or the subscriptions that cover the topic. */
-    public List<ModelQueue> sourcesOf(ModelDestinationName address) {
-        if (address.isTopic()) {
-            return subscriptions.stream().filter(each -> each.covers(address)).toList();
+    public List<ModelQueue> sourcesOf(ModelDestinationName modelDestinationName) {
+        if (modelDestinationName.isTopic()) {
+            return subscriptions.stream().filter(each -> each.covers(modelDestinationName)).toList();
         }
-        return find(address) == null ? List.of() : List.of(find(address).queue);
+        return find(modelDestinationName) == null ? List.of() : List.of(find(modelDestinationName).queue);
     }
 
     /** Null if there is none. */
@@ -157,20 +157,20 @@ public final class DestinationTopologyModel {
     }
 
     /** The queue, or the topic's own subscriptions, without those to patterns. */
-    public List<ModelQueue> ownSourcesOf(ModelDestinationName address) {
-        return sourcesOf(address).stream()
-                .filter(source -> source.address.equals(address))
+    public List<ModelQueue> ownSourcesOf(ModelDestinationName modelDestinationName) {
+        return sourcesOf(modelDestinationName).stream()
+                .filter(source -> source.modelDestinationName.equals(modelDestinationName))
                 .toList();
     }
 
-    void delete(ModelDestinationName address) {
-        for (ModelQueue source : ownSourcesOf(address)) {
+    void delete(ModelDestinationName modelDestinationName) {
+        for (ModelQueue source : ownSourcesOf(modelDestinationName)) {
             source.clear();
-            if (source.terms != null) {
+            if (source.spec != null) {
                 remove(source);
             }
         }
-        destinations.remove(address);
+        destinations.remove(modelDestinationName);
     }
 
     /**
@@ -178,31 +178,31 @@ public final class DestinationTopologyModel {
      *
      * @param consumed where the same transaction consumes: it frees capacity there, so no limit applies
      */
-    boolean isClosed(ModelDestinationName address, Set<ModelQueue> consumed) {
-        ModelDestinationPolicy policy = policy(address);
+    boolean isClosed(ModelDestinationName modelDestinationName, Set<ModelQueue> consumed) {
+        ModelDestinationPolicy policy = policy(modelDestinationName);
         if (policy.pauses("senders")) {
             return true;
         } else if (!policy.hasLimit() || policy.evicts()) {
             return false;
         }
-        List<ModelQueue> sources = sourcesOf(address);
+        List<ModelQueue> sources = sourcesOf(modelDestinationName);
         return sources.stream().noneMatch(consumed::contains)
                 && sources.stream().anyMatch(source -> isFull(source, policy));
     }
 
-    public boolean isClosed(ModelDestinationName address) {
-        return isClosed(address, Set.of());
+    public boolean isClosed(ModelDestinationName modelDestinationName) {
+        return isClosed(modelDestinationName, Set.of());
     }
 
     /** Whether a send to the destination waits for room, instead of being accepted or rejected at once. */
-    public boolean isBlocking(ModelDestinationName address) {
-        ModelDestinationPolicy policy = policy(address);
-        return isClosed(address) && (policy.pauses("senders") || "block".equals(policy.text("atLimit")));
+    public boolean isBlocking(ModelDestinationName modelDestinationName) {
+        ModelDestinationPolicy policy = policy(modelDestinationName);
+        return isClosed(modelDestinationName) && (policy.pauses("senders") || "block".equals(policy.text("atLimit")));
     }
 
     private boolean isFull(ModelQueue source, ModelDestinationPolicy policy) {
         List<ModelMessageCopy> own = source.copies.stream()
-                .filter(copy -> copy.message().destination().equals(policy.address()))
+                .filter(copy -> copy.message().destination().equals(policy.modelDestinationName()))
                 .toList();
         return reaches(own.size(), policy.number("maxMessages"))
                 || reaches(bytesOf(own), policy.number("maxBytes"))
@@ -227,18 +227,18 @@ public final class DestinationTopologyModel {
      * @param sender null for the broker
      */
     List<ModelMessageCopy> publish(ModelMessageArrival arrival, ModelConnectionId sender) {
-        ModelDestinationName address = arrival.message.destination();
-        ModelDestination destination = create(address);
+        ModelDestinationName modelDestinationName = arrival.message.destination();
+        ModelDestination destination = create(modelDestinationName);
         arrival.order = ++lastOrder;
         arrival.timeMs = nowMs;
         List<ModelMessageCopy> added = new ArrayList<>();
-        for (ModelQueue source : sourcesOf(address)) {
+        for (ModelQueue source : sourcesOf(modelDestinationName)) {
             if (source.admits(arrival.message, sender)) {
                 added.add(add(arrival, source));
             }
         }
         if (arrival.message.isPersistent()) {
-            ModelDestinationPolicy policy = policy(address);
+            ModelDestinationPolicy policy = policy(modelDestinationName);
             destination.history.add(arrival);
             destination.applyRetentionBytes(policy.number("retentionBytes"));
         }
@@ -268,9 +268,9 @@ public final class DestinationTopologyModel {
     }
 
     /** For a failure's message. */
-    public String describe(ModelDestinationName address) {
+    public String describe(ModelDestinationName modelDestinationName) {
         int shown = 8;
-        return sourcesOf(address).stream()
+        return sourcesOf(modelDestinationName).stream()
                 .limit(shown)
                 .map(source -> "\n  " + source + " "
                         + source.copies.stream().limit(100).toList())

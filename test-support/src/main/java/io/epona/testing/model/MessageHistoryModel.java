@@ -19,21 +19,21 @@ public final class MessageHistoryModel {
         this.topology = topology;
     }
 
-    private List<ModelMessageArrival> since(ModelDestinationName address, long fromMs) {
-        return topology.find(address).history.stream()
+    private List<ModelMessageArrival> since(ModelDestinationName modelDestinationName, long fromMs) {
+        return topology.find(modelDestinationName).history.stream()
                 .filter(arrival -> !arrival.isCancelled && arrival.timeMs >= fromMs)
                 .sorted(Comparator.comparingLong(arrival -> arrival.order))
                 .toList();
     }
 
     /** Whether the order of all arrivals since a time is known. */
-    public boolean isOrderKnown(ModelDestinationName address, long fromMs) {
-        return since(address, fromMs).stream().noneMatch(arrival -> arrival.isOrderUnknown);
+    public boolean isOrderKnown(ModelDestinationName modelDestinationName, long fromMs) {
+        return since(modelDestinationName, fromMs).stream().noneMatch(arrival -> arrival.isOrderUnknown);
     }
 
     /** Whether the broker must still have the log since a time, so that it has no gap to report. */
-    public boolean isRetained(ModelDestinationName address, long fromMs) {
-        ModelDestination destination = topology.find(address);
+    public boolean isRetained(ModelDestinationName modelDestinationName, long fromMs) {
+        ModelDestination destination = topology.find(modelDestinationName);
         boolean isAll = destination.retainedFromOrder != Long.MAX_VALUE
                 && destination.history.stream().allMatch(arrival -> arrival.order >= destination.retainedFromOrder);
         return fromMs <= ModelConsumerSpec.START
@@ -48,8 +48,8 @@ public final class MessageHistoryModel {
             LongSummaryStatistics lengths = destination.history.stream()
                     .mapToLong(ModelDestination::maxLength)
                     .summaryStatistics();
-            long limit = topology.policy(destination.address).number("retentionBytes");
-            if (hasRetention(destination.address) && lengths.getCount() > 0) {
+            long limit = topology.policy(destination.modelDestinationName).number("retentionBytes");
+            if (hasRetention(destination.modelDestinationName) && lengths.getCount() > 0) {
                 // History expires in parts, so somewhat more than the limit may be kept.
                 total += limit == 0 ? lengths.getSum() : Math.min(lengths.getSum(), 2 * limit + lengths.getMax());
             }
@@ -57,8 +57,8 @@ public final class MessageHistoryModel {
         return total;
     }
 
-    public boolean hasRetention(ModelDestinationName address) {
-        ModelDestinationPolicy policy = topology.policy(address);
+    public boolean hasRetention(ModelDestinationName modelDestinationName) {
+        ModelDestinationPolicy policy = topology.policy(modelDestinationName);
         return policy.number("retentionMs") + policy.number("retentionBytes") > 0;
     }
 
@@ -76,16 +76,16 @@ public final class MessageHistoryModel {
      * Whether new properties would apply limits or a last-value key to a message whose arrival time the manual leaves open: one
      * that was delayed, and already due when its subscription got it from history.
      */
-    public boolean wouldRestrictOpenArrival(ModelDestinationName address, Map<String, String> changes) {
-        ModelDestinationPolicy policy = topology.policy(address).with(changes);
+    public boolean wouldRestrictOpenArrival(ModelDestinationName modelDestinationName, Map<String, String> changes) {
+        ModelDestinationPolicy policy = topology.policy(modelDestinationName).with(changes);
         return (policy.hasLimit() || policy.hasLastValueKey())
-                && topology.sourcesOf(address).stream()
+                && topology.sourcesOf(modelDestinationName).stream()
                         .flatMap(source -> source.copies.stream())
                         .anyMatch(copy -> copy.wasDueInHistory);
     }
 
-    public List<ModelMessage> messages(ModelDestinationName address) {
-        return since(address, 0).stream().map(arrival -> arrival.message).toList();
+    public List<ModelMessage> messages(ModelDestinationName modelDestinationName) {
+        return since(modelDestinationName, 0).stream().map(arrival -> arrival.message).toList();
     }
 
     /**
@@ -108,8 +108,8 @@ public final class MessageHistoryModel {
     private List<ModelMessageArrival> lacking(ModelQueue subscription, long fromMs) {
         Set<ModelMessageArrival> present =
                 subscription.copies.stream().map(copy -> copy.arrival.original).collect(Collectors.toSet());
-        return since(subscription.address, fromMs).stream()
-                .filter(arrival -> subscription.terms.selector().selects(arrival.message) && !present.contains(arrival))
+        return since(subscription.modelDestinationName, fromMs).stream()
+                .filter(arrival -> subscription.spec.selector().selects(arrival.message) && !present.contains(arrival))
                 .toList();
     }
 

@@ -33,14 +33,14 @@ final class MessageLifecycleModel {
         if (copy.state == ModelMessageCopy.State.GONE) {
             return;
         }
-        long limit = maxDeliveries(copy.source.address);
+        long limit = maxDeliveries(copy.source.modelDestinationName);
         boolean isFarFromLimit = limit == 0 || copy.deliveryCount == 0 || copy.deliveryCount + 1 < limit;
         if (reason == Return.SEEN || reason == Return.PERHAPS_SEEN && isFarFromLimit) {
             copy.deliveryCount++;
         }
         copy.release(ModelMessageCopy.State.READY);
         copy.readyStep = topology.step;
-        ModelDestinationPolicy policy = topology.policy(copy.source.address);
+        ModelDestinationPolicy policy = topology.policy(copy.source.modelDestinationName);
         if (copy.isExpired(topology.nowMs)) {
             expire(copy);
         } else if (reason == Return.SEEN && DestinationTopologyModel.reaches(copy.deliveryCount, limit)) {
@@ -54,15 +54,15 @@ final class MessageLifecycleModel {
     }
 
     /** 0 for no limit. */
-    private long maxDeliveries(ModelDestinationName address) {
-        ModelDestinationPolicy policy = topology.policy(address);
-        if (address.equals(policy.queueOf("deadLetterQueue"))) {
+    private long maxDeliveries(ModelDestinationName destination) {
+        ModelDestinationPolicy policy = topology.policy(destination);
+        if (destination.equals(policy.queueOf("deadLetterQueue"))) {
             return 0;
         } else if (policy.hasAnyOf("maxDeliveries", "deadLetterQueue")) {
             return policy.number("maxDeliveries");
         }
         boolean isDefault = !policy.pattern().containsKey("maxDeliveries");
-        boolean isExempt = policy.isPatternsDeadLetterQueue() || isDefault && isNamedForDeadLetters(address);
+        boolean isExempt = policy.isPatternsDeadLetterQueue() || isDefault && isNamedForDeadLetters(destination);
         return isExempt ? 0 : policy.number("maxDeliveries");
     }
 
@@ -75,7 +75,7 @@ final class MessageLifecycleModel {
 
     private void expire(ModelMessageCopy copy) {
         expiries.add(copy.source);
-        deadLetter(copy, topology.policy(copy.source.address).queueOf("expiryQueue"), "expired");
+        deadLetter(copy, topology.policy(copy.source.modelDestinationName).queueOf("expiryQueue"), "expired");
     }
 
     /** @param queue null to drop it */
@@ -114,7 +114,7 @@ final class MessageLifecycleModel {
     }
 
     private boolean isKeyed(ModelMessageCopy copy) {
-        return copy.message().labels().key() != null
+        return copy.message().properties().key() != null
                 && topology.hasLastValueKey(copy.message().destination());
     }
 
@@ -134,8 +134,8 @@ final class MessageLifecycleModel {
 
     private boolean hasLimit(ModelQueue source) {
         return topology.destinations.keySet().stream()
-                .anyMatch(address ->
-                        source.covers(address) && topology.policy(address).hasLimit());
+                .anyMatch(destination ->
+                        source.covers(destination) && topology.policy(destination).hasLimit());
     }
 
     /** Removes all but the newest value of each key, and marks those that are in flight. */
@@ -150,7 +150,7 @@ final class MessageLifecycleModel {
                 .toList();
         for (ModelMessageCopy copy : newestFirst) {
             if (keys.add(List.of(
-                    copy.message().destination(), copy.message().labels().key()))) {
+                    copy.message().destination(), copy.message().properties().key()))) {
                 continue;
             } else if (copy.isInFlight()) {
                 copy.isSuperseded = true;
@@ -214,9 +214,9 @@ final class MessageLifecycleModel {
     private boolean isOnCycle(ModelDestinationPolicy start) {
         Set<ModelDestinationName> visited = new HashSet<>();
         ModelDestinationPolicy policy = start;
-        while (movesAtLimit(policy) && visited.add(policy.address())) {
+        while (movesAtLimit(policy) && visited.add(policy.modelDestinationName())) {
             policy = topology.policy(policy.queueOf("deadLetterQueue"));
         }
-        return policy.address().equals(start.address());
+        return policy.modelDestinationName().equals(start.modelDestinationName());
     }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class ModelDestination {
     private static final int MAX_HEADERS_LENGTH = 4096;
 
-    final ModelDestinationName address;
+    final ModelDestinationName modelDestinationName;
     final Map<String, String> properties = new TreeMap<>();
     /** Null for a topic. */
     final ModelQueue queue;
@@ -27,9 +27,9 @@ public final class ModelDestination {
     /** The latest arrival time among the messages that later ones may have pushed beyond {@code retentionBytes}; 0 for none. */
     long outgrownUntilMs;
 
-    ModelDestination(ModelDestinationName address) {
-        this.address = address;
-        queue = address.isTopic() ? null : new ModelQueue(address, null, 0);
+    ModelDestination(ModelDestinationName modelDestinationName) {
+        this.modelDestinationName = modelDestinationName;
+        queue = modelDestinationName.isTopic() ? null : new ModelQueue(modelDestinationName, null, 0);
     }
 
     /** Notes which messages need not be retained any more under a size limit, which is 0 for none. */
@@ -48,8 +48,8 @@ public final class ModelDestination {
         return arrival.message.body().length() + MAX_HEADERS_LENGTH;
     }
 
-    public ModelDestinationName address() {
-        return address;
+    public ModelDestinationName modelDestinationName() {
+        return modelDestinationName;
     }
 
     public int owner() {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param own the destination's properties, which take precedence
  * @param pattern the settings of the configuration's pattern, which matches every name
  */
-record ModelDestinationPolicy(ModelDestinationName address, Map<String, String> own, Map<String, String> pattern) {
+record ModelDestinationPolicy(ModelDestinationName modelDestinationName, Map<String, String> own, Map<String, String> pattern) {
     private static final int MAX_NAME_LENGTH = 1024;
     private static final Map<String, String> DEFAULTS = Map.of(
             "maxDeliveries", "10",
@@ -28,7 +28,7 @@ record ModelDestinationPolicy(ModelDestinationName address, Map<String, String> 
         Map<String, String> changed = new HashMap<>(own);
         changed.putAll(changes);
         changed.values().removeIf(Objects::isNull);
-        return new ModelDestinationPolicy(address, changed, pattern);
+        return new ModelDestinationPolicy(modelDestinationName, changed, pattern);
     }
 
     String text(String key) {
@@ -44,7 +44,7 @@ record ModelDestinationPolicy(ModelDestinationName address, Map<String, String> 
     }
 
     boolean hasLimit() {
-        return !address.isTemporary() && number("maxMessages") + number("maxBytes") + number("maxAgeMs") > 0;
+        return !modelDestinationName.isTemporary() && number("maxMessages") + number("maxBytes") + number("maxAgeMs") > 0;
     }
 
     /** Whether its limits remove old messages, instead of keeping new ones out. */
@@ -67,7 +67,7 @@ record ModelDestinationPolicy(ModelDestinationName address, Map<String, String> 
      * @param key {@code deadLetterQueue} or {@code expiryQueue}
      */
     ModelDestinationName queueOf(String key) {
-        String name = text(key).replace("*", address.isTemporary() ? "temporary" : address.name());
+        String name = text(key).replace("*", modelDestinationName.isTemporary() ? "temporary" : modelDestinationName.name());
         while (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH) {
             name = name.substring(0, name.length() - 1);
         }
@@ -76,14 +76,14 @@ record ModelDestinationPolicy(ModelDestinationName address, Map<String, String> 
 
     /** Whether it is one of the queues to which the pattern, or the default, dead-letters. */
     boolean isPatternsDeadLetterQueue() {
-        ModelDestinationPolicy ofPattern = new ModelDestinationPolicy(address, Map.of(), pattern);
-        return !address.isTopic() && (fits(ofPattern.text("deadLetterQueue")) || fits(ofPattern.text("expiryQueue")));
+        ModelDestinationPolicy ofPattern = new ModelDestinationPolicy(modelDestinationName, Map.of(), pattern);
+        return !modelDestinationName.isTopic() && (fits(ofPattern.text("deadLetterQueue")) || fits(ofPattern.text("expiryQueue")));
     }
 
     private boolean fits(String template) {
         return template.endsWith("*")
-                ? address.name().startsWith(template.substring(0, template.length() - 1))
-                : address.name().equals(template);
+                ? modelDestinationName.name().startsWith(template.substring(0, template.length() - 1))
+                : modelDestinationName.name().equals(template);
     }
 
     boolean hasAnyOf(String... keys) {

@@ -43,7 +43,7 @@ final class ModelDispatchRules {
      * @param isAlone whether no other consumer of the source had credit in this step
      */
     void deliver(ModelConsumer consumer, ModelMessageCopy copy, ModelTestObservedDelivery delivery, boolean isAlone) {
-        Supplier<String> details = () -> delivery + " to " + consumer + topology.describe(consumer.source.address);
+        Supplier<String> details = () -> delivery + " to " + consumer + topology.describe(consumer.source.modelDestinationName);
         checkContent(copy, delivery);
         ModelViolation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
         ModelViolation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
@@ -77,7 +77,7 @@ final class ModelDispatchRules {
         ModelViolation.unless(
                 message.destination().equals(delivery.destination())
                         && headers.equals(delivery.headers())
-                        && message.labels().equals(ModelMessageProperties.of(delivery.properties()))
+                        && message.properties().equals(ModelMessageProperties.of(delivery.properties()))
                         && (isInquiry || Arrays.equals(message.body().bytes(), delivery.body())),
                 "message has changed",
                 () -> "expected=" + copy + " got=" + delivery + " " + delivery.headers() + " " + delivery.properties()
@@ -104,7 +104,7 @@ final class ModelDispatchRules {
             ModelViolation.unless(
                     verdict(consumer, copy) != Verdict.MUST,
                     "message is not delivered",
-                    () -> copy + " to " + consumer + topology.describe(consumer.source.address));
+                    () -> copy + " to " + consumer + topology.describe(consumer.source.modelDestinationName));
         }
     }
 
@@ -112,7 +112,7 @@ final class ModelDispatchRules {
     void checkPriority(ModelConsumer consumer, ModelMessageCopy delivered) {
         ModelViolation.unless(
                 delivered.holder.spec.priority() >= consumer.spec.priority()
-                        || delivered.message().labels().group() != null
+                        || delivered.message().properties().group() != null
                         || verdict(consumer, delivered) != Verdict.MUST,
                 "consumer priority is ignored",
                 () -> delivered + " instead of " + consumer);
@@ -120,8 +120,8 @@ final class ModelDispatchRules {
 
     private Verdict verdict(ModelConsumer consumer, ModelMessageCopy copy) {
         ModelQueue source = consumer.source;
-        boolean isSelected = source.terms != null || consumer.spec.selector().selects(copy.message());
-        if (!isSelected || topology.policy(source.address).pauses("receivers")) {
+        boolean isSelected = source.spec != null || consumer.spec.selector().selects(copy.message());
+        if (!isSelected || topology.policy(source.modelDestinationName).pauses("receivers")) {
             return Verdict.NEVER;
         }
         Verdict exclusive = byExclusivity(consumer);
@@ -160,11 +160,11 @@ final class ModelDispatchRules {
 
     private Verdict byGroup(ModelConsumer consumer, ModelMessageCopy copy) {
         Verdict verdict = Verdict.MUST;
-        if (copy.message().labels().group() == null) {
+        if (copy.message().properties().group() == null) {
             return verdict;
         }
         for (ModelMessageCopy other :
-                indexOf(consumer).unsettled(copy.message().labels().group())) {
+                indexOf(consumer).unsettled(copy.message().properties().group())) {
             boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
             boolean isAhead = ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
             boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;

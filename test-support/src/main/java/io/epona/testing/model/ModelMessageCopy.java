@@ -84,8 +84,8 @@ public final class ModelMessageCopy {
     }
 
     boolean sharesGroupWith(ModelMessageCopy other) {
-        String group = message().labels().group();
-        return group != null && group.equals(other.message().labels().group());
+        String group = message().properties().group();
+        return group != null && group.equals(other.message().properties().group());
     }
 
     /** Whether a delivery looks like this copy; other copies of the same message may look the same. */

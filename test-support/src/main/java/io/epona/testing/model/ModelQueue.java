@@ -11,9 +11,9 @@ import java.util.Set;
 
 /** A queue or subscription in the model, from which consumers receive. */
 public final class ModelQueue {
-    final ModelDestinationName address;
+    final ModelDestinationName modelDestinationName;
     /** The consumer that created the subscription; null for a queue. */
-    final ModelConsumerSpec terms;
+    final ModelConsumerSpec spec;
     /** The connection of that consumer, for {@code noLocal}. */
     final long connection;
 
@@ -32,20 +32,20 @@ public final class ModelQueue {
         UNSETTLED
     }
 
-    ModelQueue(ModelDestinationName address, ModelConsumerSpec terms, long connection) {
-        this.address = address;
-        this.terms = terms;
+    ModelQueue(ModelDestinationName modelDestinationName, ModelConsumerSpec spec, long connection) {
+        this.modelDestinationName = modelDestinationName;
+        this.spec = spec;
         this.connection = connection;
     }
 
     /** The queue, or the topic or pattern that is subscribed to. */
-    public ModelDestinationName address() {
-        return address;
+    public ModelDestinationName modelDestinationName() {
+        return modelDestinationName;
     }
 
     /** How the subscription was opened first; null for a queue. */
-    public ModelConsumerSpec terms() {
-        return terms;
+    public ModelConsumerSpec spec() {
+        return spec;
     }
 
     public int size() {
@@ -58,12 +58,12 @@ public final class ModelQueue {
     }
 
     public boolean isDurable() {
-        return !address.isTemporary() && (terms == null || terms.kind().isDurable());
+        return !modelDestinationName.isTemporary() && (spec == null || spec.kind().isDurable());
     }
 
     /** Client id and name of a subscription, with a slash between them. */
     public String key() {
-        return keyOf(terms.session().client(), terms.subscription());
+        return keyOf(spec.session().client(), spec.subscription());
     }
 
     static String keyOf(int client, String subscription) {
@@ -72,24 +72,24 @@ public final class ModelQueue {
 
     /** Whether it gets what is sent to a destination. The test's patterns have their wildcard at the end. */
     boolean covers(ModelDestinationName destination) {
-        if (!address.isPattern() || !destination.isTopic() || destination.isTemporary() || destination.isPattern()) {
-            return address.equals(destination);
+        if (!modelDestinationName.isPattern() || !destination.isTopic() || destination.isTemporary() || destination.isPattern()) {
+            return modelDestinationName.equals(destination);
         }
-        String prefix = address.name().substring(0, address.name().length() - 1);
+        String prefix = modelDestinationName.name().substring(0, modelDestinationName.name().length() - 1);
         return destination.name().startsWith(prefix)
-                && (address.name().endsWith("#") || destination.name().indexOf('.', prefix.length()) < 0);
+                && (modelDestinationName.name().endsWith("#") || destination.name().indexOf('.', prefix.length()) < 0);
     }
 
     /** @param sender null for the broker */
     boolean admits(ModelMessage message, ModelConnectionId sender) {
-        if (terms == null) {
+        if (spec == null) {
             return true;
         }
         boolean isLocal = sender != null
-                && (terms.kind().isDurable()
-                        ? sender.client() == terms.session().client()
+                && (spec.kind().isDurable()
+                        ? sender.client() == spec.session().client()
                         : sender.connection() == connection);
-        return terms.selector().selects(message) && !(terms.isNoLocal() && isLocal);
+        return spec.selector().selects(message) && !(spec.isNoLocal() && isLocal);
     }
 
     List<ModelMessageCopy> inDeliveryOrder() {
@@ -102,6 +102,6 @@ public final class ModelQueue {
 
     @Override
     public String toString() {
-        return address + (terms == null ? "" : " " + terms.kind() + " " + key());
+        return modelDestinationName + (spec == null ? "" : " " + spec.kind() + " " + key());
     }
 }

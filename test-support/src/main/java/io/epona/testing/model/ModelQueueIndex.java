@@ -40,7 +40,7 @@ final class ModelQueueIndex {
             holders.add(copy.holder);
         }
         unsettledByGroup
-                .computeIfAbsent(copy.message().labels().group(), group -> new LinkedHashMap<>())
+                .computeIfAbsent(copy.message().properties().group(), group -> new LinkedHashMap<>())
                 .put(copy.holder == null ? copy : copy.holder, copy);
     }
 

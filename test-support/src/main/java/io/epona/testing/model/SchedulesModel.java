@@ -51,7 +51,7 @@ public final class SchedulesModel {
                         ModelMessage.DEFAULT_PRIORITY,
                         0,
                         0,
-                        schedule.labels(),
+                        schedule.properties(),
                         schedule.body());
                 topology.unordered.addAll(topology.publish(ModelMessageArrival.of(message), null));
                 entry.setValue(dueMs + ModelScheduleSpec.PERIOD_MS);

@@ -28,7 +28,7 @@ final class ModelTestAdminSteps {
     }
 
     static void delete(ModelTestRunContext run) {
-        ModelDestinationName destination = run.existing(address -> true);
+        ModelDestinationName destination = run.existing(modelDestinationName -> true);
         if (destination != null) {
             delete(run, destination);
         }
@@ -59,8 +59,8 @@ final class ModelTestAdminSteps {
         // deleted.
         boolean isRepeatable =
                 consumers.isEmpty() && run.model.schedules().all().isEmpty();
-        ModelTestBrokerResponse result = isRepeatable ? run.crashable(true, call) : call.get();
-        run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : result);
+        ModelTestBrokerResponse response = isRepeatable ? run.crashable(true, call) : call.get();
+        run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : response);
         run.model.delete(destination);
     }
 
@@ -70,7 +70,7 @@ final class ModelTestAdminSteps {
         setProperties(
                 run,
                 destination,
-                new RandomDestinationProperties(run.swarm.setup().features(), run.random, run.swarm.queues())
+                new RandomDestinationProperties(run.features.setup().features(), run.random, run.features.queues())
                         .changes());
     }
 
@@ -100,7 +100,7 @@ final class ModelTestAdminSteps {
     }
 
     static void purge(ModelTestRunContext run) {
-        ModelDestinationName queue = run.existing(address -> !address.isTopic());
+        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
         if (queue != null) {
             purge(run, queue, run.selector(), limit(run));
         }
@@ -108,9 +108,9 @@ final class ModelTestAdminSteps {
 
     static void purge(ModelTestRunContext run, ModelDestinationName queue, ModelSelector selector, int limit) {
         run.note("purge " + queue + " " + selector + " limit=" + limit);
-        ModelTestBrokerResponse result =
+        ModelTestBrokerResponse response =
                 sweep(run, limit == Integer.MAX_VALUE && isQuiet(run), () -> run.admin.purge(queue, selector, limit));
-        run.expectCount(run.model.sweeps().purge(run.topology.sourcesOf(queue).get(0), selector, limit), result);
+        run.expectCount(run.model.sweeps().purge(run.topology.sourcesOf(queue).get(0), selector, limit), response);
     }
 
     /** A long sweep is done in parts, between which limits and last values take effect. */
@@ -121,21 +121,21 @@ final class ModelTestAdminSteps {
     }
 
     static void move(ModelTestRunContext run) {
-        ModelDestinationName queue = run.existing(address -> !address.isTopic());
-        ModelDestinationName target = run.existing(address -> !address.isTopic() && !address.equals(queue));
+        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
+        ModelDestinationName target = run.existing(modelDestinationName -> !modelDestinationName.isTopic() && !modelDestinationName.equals(queue));
         if (target == null) {
             return;
         }
         ModelSelector selector = run.selector();
         int limit = limitFor(run, target, limit(run));
         run.note("move " + queue + " to " + target + " " + selector + " limit=" + limit);
-        ModelTestBrokerResponse result = sweep(
+        ModelTestBrokerResponse response = sweep(
                 run, limit == Integer.MAX_VALUE && isQuiet(run), () -> run.admin.move(queue, target, selector, limit));
-        run.expectCount(run.model.sweeps().move(queue, target, selector, limit), result);
+        run.expectCount(run.model.sweeps().move(queue, target, selector, limit), response);
     }
 
     static void reschedule(ModelTestRunContext run) {
-        ModelDestinationName queue = run.existing(address -> !address.isTopic());
+        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
         if (queue == null) {
             return;
         }
@@ -146,8 +146,8 @@ final class ModelTestAdminSteps {
         long dueMs =
                 isArrivalOpen ? -1 : run.pick(List.of(-1L, 0L, run.faults.nowMs() + 750, run.faults.nowMs() + 4_750));
         run.note("reschedule " + queue + " " + selector + " dueMs=" + dueMs);
-        ModelTestBrokerResponse result = sweep(run, isQuiet(run), () -> run.admin.reschedule(queue, selector, dueMs));
-        run.expectCount(run.model.sweeps().reschedule(queue, selector, dueMs), result);
+        ModelTestBrokerResponse response = sweep(run, isQuiet(run), () -> run.admin.reschedule(queue, selector, dueMs));
+        run.expectCount(run.model.sweeps().reschedule(queue, selector, dueMs), response);
     }
 
     /** Creates or deletes one. Two that are due together race for room, and nobody can browse a subscription for their order. */
@@ -167,8 +167,8 @@ final class ModelTestAdminSteps {
                     run.messages.labels(run.random),
                     run.messages.body(run.random, fanOut));
             run.note("create " + schedule);
-            ModelTestBrokerResponse result = run.crashable(false, () -> run.admin.createSchedule(schedule));
-            run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : result);
+            ModelTestBrokerResponse response = run.crashable(false, () -> run.admin.createSchedule(schedule));
+            run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : response);
             run.model.schedules().add(schedule);
             run.verify();
             run.admin.readReports(destination, null);
@@ -177,13 +177,13 @@ final class ModelTestAdminSteps {
 
     static void deleteSchedule(ModelTestRunContext run, ModelScheduleSpec schedule) {
         run.note("delete schedule " + schedule.name());
-        ModelTestBrokerResponse result = run.crashable(false, () -> run.admin.deleteSchedule(schedule.name()));
-        run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : result);
+        ModelTestBrokerResponse response = run.crashable(false, () -> run.admin.deleteSchedule(schedule.name()));
+        run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : response);
         run.model.schedules().remove(schedule);
     }
 
     static void inspect(ModelTestRunContext run) {
-        ModelDestinationName destination = run.existing(address -> true);
+        ModelDestinationName destination = run.existing(modelDestinationName -> true);
         if (destination == null) {
             return;
         }

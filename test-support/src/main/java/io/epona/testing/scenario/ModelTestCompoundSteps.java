@@ -38,13 +38,13 @@ final class ModelTestCompoundSteps {
             return;
         }
         run.verify();
-        ModelDestinationName topic = run.pick(run.swarm.topics());
+        ModelDestinationName topic = run.pick(run.features.topics());
         Map<String, String> rules =
-                new RandomDestinationProperties(run.swarm.setup().features(), run.random, List.of()).backlogRules();
+                new RandomDestinationProperties(run.features.setup().features(), run.random, List.of()).backlogRules();
         if (!rules.isEmpty()) {
             setProperties(run, topic, rules);
         }
-        for (ModelDestinationName each : run.swarm.topics()) {
+        for (ModelDestinationName each : run.features.topics()) {
             sendTo(run, each);
         }
         sendTo(run, topic);
@@ -87,7 +87,7 @@ final class ModelTestCompoundSteps {
 
     private static List<ModelConsumer> consumersOf(ModelTestRunContext run, ModelDestinationName queue) {
         return ModelTestConsumerSteps.openConsumers(run).stream()
-                .filter(consumer -> consumer.source().address().equals(queue))
+                .filter(consumer -> consumer.source().modelDestinationName().equals(queue))
                 .toList();
     }
 
@@ -163,10 +163,10 @@ final class ModelTestCompoundSteps {
 
     /** Other traffic turns the log over, so that a destination's history is archived or copied again, and that is read. */
     static void outlastOtherTraffic(ModelTestRunContext run) {
-        ModelDestinationName retained = run.existing(address -> !address.isPattern()
-                && !address.isTemporary()
-                && run.model.history().isRetained(address, ModelConsumerSpec.START)
-                && !run.model.history().messages(address).isEmpty());
+        ModelDestinationName retained = run.existing(modelDestinationName -> !modelDestinationName.isPattern()
+                && !modelDestinationName.isTemporary()
+                && run.model.history().isRetained(modelDestinationName, ModelConsumerSpec.START)
+                && !run.model.history().messages(modelDestinationName).isEmpty());
         if (retained == null) {
             return;
         }

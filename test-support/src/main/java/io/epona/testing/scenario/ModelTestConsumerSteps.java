@@ -42,8 +42,8 @@ final class ModelTestConsumerSteps {
             return rejoin(run, durable, session);
         }
         ModelDestination temporary = run.pick(run.topology.destinations().stream()
-                .filter(each -> each.address().isTemporary() && each.owner() == session.client()));
-        ModelDestinationName destination = temporary != null && run.oneIn(2) ? temporary.address() : run.destination();
+                .filter(each -> each.modelDestinationName().isTemporary() && each.owner() == session.client()));
+        ModelDestinationName destination = temporary != null && run.oneIn(2) ? temporary.modelDestinationName() : run.destination();
         if (destination.isTopic()
                 && !destination.isTemporary()
                 && run.has(ModelTestFeature.WILDCARDS)
@@ -81,20 +81,20 @@ final class ModelTestConsumerSteps {
     static ModelQueue durableSubscription(ModelTestRunContext run, Predicate<ModelQueue> isWanted) {
         boolean mayBeOfFanOut = run.oneIn(4);
         return run.pick(run.topology.sources().stream()
-                .filter(source -> source.terms() != null && source.isDurable())
+                .filter(source -> source.spec() != null && source.isDurable())
                 .filter(source ->
-                        mayBeOfFanOut || !source.terms().subscription().startsWith(FAN_OUT_PREFIX))
+                        mayBeOfFanOut || !source.spec().subscription().startsWith(FAN_OUT_PREFIX))
                 .filter(isWanted));
     }
 
     /** Another consumer of a queue or durable subscription, in the session or, if the client id differs, one like it. */
     static ModelConsumerSpec rejoin(ModelTestRunContext run, ModelQueue source, ModelSessionId session) {
-        ModelConsumerSpec terms = source.terms();
-        if (terms == null) {
+        ModelConsumerSpec modelConsumerSpec = source.spec();
+        if (modelConsumerSpec == null) {
             return new ModelConsumerSpec(
                     run.nextId(),
                     session,
-                    source.address(),
+                    source.modelDestinationName(),
                     ModelSelector.ALL,
                     ModelConsumerSpec.Kind.PLAIN,
                     "",
@@ -102,16 +102,16 @@ final class ModelTestConsumerSteps {
                     0,
                     ModelConsumerSpec.NOW);
         }
-        int owner = terms.session().client();
+        int owner = modelConsumerSpec.session().client();
         boolean isEntitled = ModelSessionId.clientId(owner).equals(ModelSessionId.clientId(session.client()));
         return new ModelConsumerSpec(
                 run.nextId(),
                 isEntitled ? session : new ModelSessionId(owner, session.mode()),
-                terms.destination(),
-                terms.selector(),
-                terms.kind(),
-                terms.subscription(),
-                terms.isNoLocal(),
+                modelConsumerSpec.destination(),
+                modelConsumerSpec.selector(),
+                modelConsumerSpec.kind(),
+                modelConsumerSpec.subscription(),
+                modelConsumerSpec.isNoLocal(),
                 0,
                 ModelConsumerSpec.NOW);
     }
@@ -145,7 +145,7 @@ final class ModelTestConsumerSteps {
 
     /** Creates many durable subscriptions of one topic, once, and has compaction deal with messages that they share. */
     static void fanOut(ModelTestRunContext run) {
-        ModelDestinationName topic = run.swarm.topics().get(0);
+        ModelDestinationName topic = run.features.topics().get(0);
         // Each subscription may dead-letter a copy of its own, and the simulated disk is in the heap.
         boolean isBulky = run.has(ModelTestFeature.BYTE_LIMITS) || run.has(ModelTestFeature.LARGE_BODIES);
         int count = isBulky ? FAN_OUTS.get(0) : run.pick(FAN_OUTS);
@@ -232,7 +232,7 @@ final class ModelTestConsumerSteps {
             return;
         }
         List<ModelMessageCopy> copies = consumer.held().stream()
-                .filter(copy -> copy.message().labels().group() == null)
+                .filter(copy -> copy.message().properties().group() == null)
                 .limit(run.random.nextInt(1, 4))
                 .toList();
         ModelSessionId session = run.pick(run.sessions().stream()
@@ -247,7 +247,7 @@ final class ModelTestConsumerSteps {
     }
 
     static void browse(ModelTestRunContext run) {
-        ModelDestinationName queue = run.existing(address -> !address.isTopic());
+        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
         ModelSelector selector = run.selector();
         if (queue != null) {
             run.note("browse " + queue + " " + selector);
@@ -263,13 +263,13 @@ final class ModelTestConsumerSteps {
     }
 
     static void unsubscribe(ModelTestRunContext run, ModelQueue subscription) {
-        ModelConsumerSpec terms = subscription.terms();
+        ModelConsumerSpec modelConsumerSpec = subscription.spec();
         run.note("unsubscribe " + subscription);
         Supplier<ModelTestBrokerResponse> call =
-                () -> run.clients.unsubscribe(terms.session().client(), terms.subscription());
+                () -> run.clients.unsubscribe(modelConsumerSpec.session().client(), modelConsumerSpec.subscription());
         if (subscription.isIdle()) {
-            ModelTestBrokerResponse result = run.crashable(false, call);
-            run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : result);
+            ModelTestBrokerResponse response = run.crashable(false, call);
+            run.expect(true, run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : response);
             run.topology.remove(subscription);
         } else {
             run.expect(false, call.get());

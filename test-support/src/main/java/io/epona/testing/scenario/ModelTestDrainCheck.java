@@ -56,9 +56,9 @@ final class ModelTestDrainCheck {
 
     private static void setOnAll(ModelTestRunContext run, Map<String, String> changes) {
         for (ModelDestination destination : run.topology.destinations()) {
-            if (!destination.address().isTemporary()
+            if (!destination.modelDestinationName().isTemporary()
                     && !destination.properties().isEmpty()) {
-                ModelTestAdminSteps.setProperties(run, destination.address(), changes);
+                ModelTestAdminSteps.setProperties(run, destination.modelDestinationName(), changes);
                 run.verify();
             }
         }

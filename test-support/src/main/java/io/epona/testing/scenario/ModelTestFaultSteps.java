@@ -165,7 +165,7 @@ final class ModelTestFaultSteps {
     }
 
     private static void sendOnFullDisk(ModelTestRunContext run) {
-        ModelDestinationName queue = run.existing(address -> !address.isTopic() && !run.topology.isClosed(address));
+        ModelDestinationName queue = run.existing(destination -> !destination.isTopic() && !run.topology.isClosed(destination));
         if (queue != null) {
             ModelSessionId session = ModelTestProducerSteps.plainSession(run);
             ModelMessage message =

@@ -37,23 +37,23 @@ final class ModelTestHistorySteps {
 
     /** Whether the request took effect; it must have, if all of the history is retained. */
     private static boolean isDone(
-            ModelTestRunContext run, ModelDestinationName source, long fromMs, ModelTestBrokerResponse result) {
+            ModelTestRunContext run, ModelDestinationName source, long fromMs, ModelTestBrokerResponse response) {
         boolean mayBeGap = !run.model.history().isRetained(source, fromMs);
-        run.expect(result.isAccepted() || !mayBeGap, result);
-        return result.isAccepted();
+        run.expect(response.isAccepted() || !mayBeGap, response);
+        return response.isAccepted();
     }
 
     static void replay(ModelTestRunContext run) {
-        replay(run, address -> true);
+        replay(run, modelDestinationName -> true);
     }
 
     static void replay(ModelTestRunContext run, Predicate<ModelDestinationName> isWanted) {
         long fromMs = run.pick(run.ticksMs);
         ModelDestinationName source =
-                run.existing(address -> isWanted.test(address) && isReadable(run, address, fromMs));
+                run.existing(modelDestinationName -> isWanted.test(modelDestinationName) && isReadable(run, modelDestinationName, fromMs));
         // A replay is done in parts, between which limits and last values take effect.
-        ModelDestinationName target = run.existing(address ->
-                !address.isTopic() && (!run.topology.isRestricted(address) || source != null && isShort(run, source)));
+        ModelDestinationName target = run.existing(modelDestinationName ->
+                !modelDestinationName.isTopic() && (!run.topology.isRestricted(modelDestinationName) || source != null && isShort(run, source)));
         if (source == null || target == null) {
             return;
         }
@@ -62,10 +62,10 @@ final class ModelTestHistorySteps {
         ModelSelector selector = run.selector();
         run.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
         Supplier<ModelTestBrokerResponse> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
-        ModelTestBrokerResponse result =
+        ModelTestBrokerResponse response =
                 run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
-        if (isDone(run, source, fromMs, result)) {
-            run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), result);
+        if (isDone(run, source, fromMs, response)) {
+            run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), response);
         }
     }
 
@@ -91,8 +91,8 @@ final class ModelTestHistorySteps {
 
     private static void catchUp(ModelTestRunContext run, ModelQueue subscription, long fromMs) {
         boolean isExact =
-                fromMs != ModelConsumerSpec.START || run.model.history().isRetained(subscription.address(), fromMs);
-        run.model.history().seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(run, subscription.address()));
+                fromMs != ModelConsumerSpec.START || run.model.history().isRetained(subscription.modelDestinationName(), fromMs);
+        run.model.history().seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(run, subscription.modelDestinationName()));
     }
 
     static void seek(ModelTestRunContext run) {
@@ -102,35 +102,35 @@ final class ModelTestHistorySteps {
     static void seek(ModelTestRunContext run, long fromMs, Predicate<ModelDestinationName> isWanted) {
         ModelQueue subscription = ModelTestConsumerSteps.durableSubscription(
                 run,
-                source -> isWanted.test(source.address())
-                        && (fromMs == ModelConsumerSpec.NOW || isSeekable(run, source.address(), fromMs)));
+                source -> isWanted.test(source.modelDestinationName())
+                        && (fromMs == ModelConsumerSpec.NOW || isSeekable(run, source.modelDestinationName(), fromMs)));
         if (subscription == null) {
             return;
         }
-        ModelConsumerSpec terms = subscription.terms();
+        ModelConsumerSpec modelConsumerSpec = subscription.spec();
         run.note("seek " + subscription + " fromMs=" + fromMs);
         Supplier<ModelTestBrokerResponse> call =
-                () -> run.admin.seek(ModelSessionId.clientId(terms.session().client()), terms.subscription(), fromMs);
+                () -> run.admin.seek(ModelSessionId.clientId(modelConsumerSpec.session().client()), modelConsumerSpec.subscription(), fromMs);
         if (!subscription.isIdle()) {
             run.expect(false, call.get());
             return;
         }
         // A seek backwards that is repeated after it has taken effect is one forwards.
         boolean isRepeatable = fromMs == ModelConsumerSpec.START
-                && run.model.history().isRetained(subscription.address(), fromMs)
+                && run.model.history().isRetained(subscription.modelDestinationName(), fromMs)
                 && !run.model.hasVolatileState();
-        ModelTestBrokerResponse result = isRepeatable ? run.crashable(false, call) : call.get();
+        ModelTestBrokerResponse response = isRepeatable ? run.crashable(false, call) : call.get();
         if (fromMs <= ModelConsumerSpec.START) {
-            run.expect(true, result);
+            run.expect(true, response);
         }
-        if (isDone(run, subscription.address(), fromMs, result)) {
+        if (isDone(run, subscription.modelDestinationName(), fromMs, response)) {
             catchUp(run, subscription, fromMs);
         }
     }
 
     static void subscribe(ModelTestRunContext run) {
         long fromMs = point(run);
-        ModelDestinationName topic = run.existing(address -> canSubscribe(run, address, fromMs));
+        ModelDestinationName topic = run.existing(modelDestinationName -> canSubscribe(run, modelDestinationName, fromMs));
         if (topic != null) {
             subscribe(
                     run,
@@ -138,8 +138,8 @@ final class ModelTestHistorySteps {
         }
     }
 
-    static boolean canSubscribe(ModelTestRunContext run, ModelDestinationName address, long fromMs) {
-        return address.isTopic() && isSeekable(run, address, fromMs);
+    static boolean canSubscribe(ModelTestRunContext run, ModelDestinationName modelDestinationName, long fromMs) {
+        return modelDestinationName.isTopic() && isSeekable(run, modelDestinationName, fromMs);
     }
 
     static void subscribe(ModelTestRunContext run, ModelConsumerSpec spec) {
@@ -150,7 +150,7 @@ final class ModelTestHistorySteps {
     }
 
     static void search(ModelTestRunContext run) {
-        search(run, run.existing(address -> run.model.history().isRetained(address, 0)));
+        search(run, run.existing(modelDestinationName -> run.model.history().isRetained(modelDestinationName, 0)));
     }
 
     /** @param destination null for none */

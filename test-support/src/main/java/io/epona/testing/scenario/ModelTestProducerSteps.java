@@ -31,8 +31,8 @@ final class ModelTestProducerSteps {
 
     private static ModelDestinationName target(ModelTestRunContext run) {
         ModelDestination temporary = run.pick(run.topology.destinations().stream()
-                .filter(each -> each.address().isTemporary()));
-        return temporary != null && run.oneIn(4) ? temporary.address() : run.destination();
+                .filter(each -> each.modelDestinationName().isTemporary()));
+        return temporary != null && run.oneIn(4) ? temporary.modelDestinationName() : run.destination();
     }
 
     private static List<ModelMessage> draw(ModelTestRunContext run, ModelDestinationName destination, int count) {
@@ -88,7 +88,7 @@ final class ModelTestProducerSteps {
     /** A send waits at a paused or full destination, until an administrator lifts the restriction. */
     static void sendBlocked(ModelTestRunContext run) {
         ModelDestinationName destination =
-                run.existing(address -> !address.isPattern() && run.topology.isBlocking(address));
+                run.existing(modelDestinationName -> !modelDestinationName.isPattern() && run.topology.isBlocking(modelDestinationName));
         if (destination == null
                 || !run.model.schedules().all().isEmpty()
                 || run.topology.hasLastValueKey(destination)) {
@@ -100,10 +100,10 @@ final class ModelTestProducerSteps {
         for (ModelMessage message : draw(run, destination, 1)) {
             run.note("send " + session + " " + message + ", which waits for " + changes);
             Runnable makeRoom = () -> run.expect(true, run.admin.setProperties(destination, changes));
-            ModelTestBrokerResponse result = run.clients.sendBlocked(session, message, makeRoom);
+            ModelTestBrokerResponse response = run.clients.sendBlocked(session, message, makeRoom);
             run.topology.setProperties(destination, changes);
-            if (result.isAccepted() || !result.error().startsWith(RESOURCES_EXHAUSTED)) {
-                run.expect(true, result);
+            if (response.isAccepted() || !response.error().startsWith(RESOURCES_EXHAUSTED)) {
+                run.expect(true, response);
                 run.model.publish(session, message);
             }
         }
@@ -123,7 +123,7 @@ final class ModelTestProducerSteps {
             ModelDestinationName destination = replyTo != null && run.oneIn(4) ? replyTo : target(run);
             List<ModelMessage> messages = draw(run, destination, run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
             // Whether a value that has expired by the commit still replaces its predecessor is up to the broker.
-            messages.replaceAll(each -> each.labels().key() == null ? each : each.movedTo(each.destination(), 0));
+            messages.replaceAll(each -> each.properties().key() == null ? each : each.movedTo(each.destination(), 0));
             sendInTransaction(run, session, messages);
         }
     }
@@ -158,27 +158,27 @@ final class ModelTestProducerSteps {
 
     static void createTemporary(ModelTestRunContext run) {
         int client = run.random.nextInt(ModelSessionId.CLIENTS);
-        ModelDestinationName address =
+        ModelDestinationName modelDestinationName =
                 new ModelDestinationName(ModelDestinationName.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
-        run.note("create " + address + " for client " + client);
-        run.clients.createTemporary(client, address);
-        run.model.createTemporary(client, address);
-        run.temporaries.add(address);
+        run.note("create " + modelDestinationName + " for client " + client);
+        run.clients.createTemporary(client, modelDestinationName);
+        run.model.createTemporary(client, modelDestinationName);
+        run.temporaries.add(modelDestinationName);
     }
 
     static void deleteTemporary(ModelTestRunContext run) {
         ModelDestination temporary = run.pick(run.topology.destinations().stream()
-                .filter(each -> each.address().isTemporary()));
+                .filter(each -> each.modelDestinationName().isTemporary()));
         if (temporary == null) {
             return;
         }
-        ModelDestinationName address = temporary.address();
-        boolean isUnused = run.model.consumersOf(address).stream().allMatch(ModelConsumer::isClosed);
-        run.note("delete " + address);
-        run.expect(isUnused, run.clients.deleteTemporary(temporary.owner(), address));
+        ModelDestinationName modelDestinationName = temporary.modelDestinationName();
+        boolean isUnused = run.model.consumersOf(modelDestinationName).stream().allMatch(ModelConsumer::isClosed);
+        run.note("delete " + modelDestinationName);
+        run.expect(isUnused, run.clients.deleteTemporary(temporary.owner(), modelDestinationName));
         if (isUnused) {
-            run.model.delete(address);
-            sendLateReplies(run, address);
+            run.model.delete(modelDestinationName);
+            sendLateReplies(run, modelDestinationName);
         }
     }
 
@@ -187,6 +187,6 @@ final class ModelTestProducerSteps {
         ModelSessionId session = plainSession(run);
         List<ModelMessage> replies = draw(run, deleted, run.random.nextInt(1, 4));
         run.note("send " + session + " " + replies);
-        run.clients.send(session, replies).forEach(result -> run.expect(false, result));
+        run.clients.send(session, replies).forEach(response -> run.expect(false, response));
     }
 }

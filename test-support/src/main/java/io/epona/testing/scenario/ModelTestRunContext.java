@@ -41,7 +41,7 @@ final class ModelTestRunContext {
     final ModelTestClientDriver clients;
     final ModelTestAdminDriver admin;
     final ModelTestFaultDriver faults;
-    final ModelTestFeatureSelection swarm;
+    final ModelTestFeatureSelection features;
     final ModelTestMessageGenerator messages;
     /** The times at which the clock was set forward, beginning with the start. */
     final List<Long> ticksMs = new ArrayList<>();
@@ -57,15 +57,15 @@ final class ModelTestRunContext {
     private boolean needsSecondRestart;
 
     /** @param trace is given a line for everything that is done */
-    ModelTestRunContext(ModelTestFeatureSelection swarm, ModelTestBrokerDriver driver, List<String> trace) {
-        this.swarm = swarm;
+    ModelTestRunContext(ModelTestFeatureSelection features, ModelTestBrokerDriver driver, List<String> trace) {
+        this.features = features;
         this.trace = trace;
         clients = driver.clients();
         admin = driver.admin();
         faults = driver.faults();
-        model = new BrokerReferenceModel(swarm.setup(), faults.nowMs());
+        model = new BrokerReferenceModel(features.setup(), faults.nowMs());
         topology = model.topology();
-        messages = new ModelTestMessageGenerator(swarm.setup());
+        messages = new ModelTestMessageGenerator(features.setup());
         ticksMs.add(faults.nowMs());
     }
 
@@ -79,7 +79,7 @@ final class ModelTestRunContext {
     }
 
     boolean has(ModelTestFeature feature) {
-        return swarm.setup().has(feature);
+        return features.setup().has(feature);
     }
 
     boolean oneIn(int count) {
@@ -103,20 +103,20 @@ final class ModelTestRunContext {
     /** An existing destination that is not temporary; null if there is none. */
     ModelDestinationName existing(Predicate<ModelDestinationName> isWanted) {
         return pick(topology.destinations().stream()
-                .map(ModelDestination::address)
-                .filter(address -> !address.isTemporary() && !isReserved(address) && isWanted.test(address)));
+                .map(ModelDestination::modelDestinationName)
+                .filter(modelDestinationName -> !modelDestinationName.isTemporary() && !isReserved(modelDestinationName) && isWanted.test(modelDestinationName)));
     }
 
-    private static boolean isReserved(ModelDestinationName address) {
-        return address.equals(TransactionsModel.INQUIRIES) || address.equals(ModelTestProducerSteps.CHURN_QUEUE);
+    private static boolean isReserved(ModelDestinationName modelDestinationName) {
+        return modelDestinationName.equals(TransactionsModel.INQUIRIES) || modelDestinationName.equals(ModelTestProducerSteps.CHURN_QUEUE);
     }
 
     /** Mostly one of the seed's own queues and topics, which need not exist; now and then one that the broker has made. */
     ModelDestinationName destination() {
-        ModelDestinationName other = existing(address -> !address.isPattern());
+        ModelDestinationName other = existing(modelDestinationName -> !modelDestinationName.isPattern());
         return other != null && oneIn(4)
                 ? other
-                : pick(Stream.concat(swarm.queues().stream(), swarm.topics().stream()));
+                : pick(Stream.concat(features.queues().stream(), features.topics().stream()));
     }
 
     ModelSelector selector() {
@@ -172,18 +172,18 @@ final class ModelTestRunContext {
         return hasCrashed;
     }
 
-    void expect(boolean isAccepted, ModelTestBrokerResponse result) {
+    void expect(boolean isAccepted, ModelTestBrokerResponse response) {
         ModelViolation.unless(
-                isAccepted == result.isAccepted(),
+                isAccepted == response.isAccepted(),
                 isAccepted ? "request is rejected" : "request is accepted",
-                result::toString);
+                response::toString);
     }
 
     /** Unless the broker has crashed, the request must be accepted and have affected so many messages. */
-    void expectCount(long count, ModelTestBrokerResponse result) {
-        expect(true, result);
+    void expectCount(long count, ModelTestBrokerResponse response) {
+        expect(true, response);
         ModelViolation.unless(
-                hasCrashed || count == result.count(), "wrong count", () -> "expected=" + count + " got=" + result);
+                hasCrashed || count == response.count(), "wrong count", () -> "expected=" + count + " got=" + response);
     }
 
     /** Lets the model catch up with what the broker has done by itself, and compares the two. */
@@ -208,7 +208,7 @@ final class ModelTestRunContext {
     /** Another outcome of a race may leave the same counts, and would then show as a failure of some later operation. */
     private void compareQueues() {
         for (ModelDestination destination : topology.destinations()) {
-            ModelDestinationName queue = destination.address();
+            ModelDestinationName queue = destination.modelDestinationName();
             if (!queue.isTopic() && !queue.isTemporary()) {
                 model.sweeps().checkBrowsed(queue, ModelSelector.ALL, clients.browse(queue, ModelSelector.ALL));
             }

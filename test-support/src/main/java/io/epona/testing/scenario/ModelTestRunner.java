@@ -86,13 +86,13 @@ public final class ModelTestRunner {
     /** @throws AssertionError if the broker departs from the model */
     public void run(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        ModelTestFeatureSelection swarm = new ModelTestFeatureSelection(seed, supported, random);
-        List<ModelTestOperation> operations = ModelTestOperation.draw(swarm.setup(), random, operationCount);
-        Outcome outcome = run(swarm, operations);
+        ModelTestFeatureSelection features = new ModelTestFeatureSelection(seed, supported, random);
+        List<ModelTestOperation> operations = ModelTestOperation.draw(features.setup(), random, operationCount);
+        Outcome outcome = run(features, operations);
         if (outcome.cause() != null) {
-            Outcome shortest = shrink(swarm, operations, outcome);
+            Outcome shortest = shrink(features, operations, outcome);
             throw new AssertionError(
-                    "rerun with -Depona.seed=" + seed + "\n" + swarm.setup() + "\n"
+                    "rerun with -Depona.seed=" + seed + "\n" + features.setup() + "\n"
                             + String.join("\n", shortest.trace()) + "\n" + shortest.cause(),
                     shortest.cause());
         }
@@ -101,16 +101,16 @@ public final class ModelTestRunner {
     /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
     public List<String> trace(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        ModelTestFeatureSelection swarm = new ModelTestFeatureSelection(seed, supported, random);
-        List<ModelTestOperation> operations = ModelTestOperation.draw(swarm.setup(), random, operationCount);
-        return run(swarm, operations).trace();
+        ModelTestFeatureSelection features = new ModelTestFeatureSelection(seed, supported, random);
+        List<ModelTestOperation> operations = ModelTestOperation.draw(features.setup(), random, operationCount);
+        return run(features, operations).trace();
     }
 
-    private Outcome run(ModelTestFeatureSelection swarm, List<ModelTestOperation> operations) {
+    private Outcome run(ModelTestFeatureSelection features, List<ModelTestOperation> operations) {
         List<String> trace = new ArrayList<>();
         int doneCount = 0;
-        try (ModelTestBrokerDriver driver = drivers.apply(swarm.setup())) {
-            ModelTestRunContext run = new ModelTestRunContext(swarm, driver, trace);
+        try (ModelTestBrokerDriver driver = drivers.apply(features.setup())) {
+            ModelTestRunContext run = new ModelTestRunContext(features, driver, trace);
             for (ModelTestOperation operation : operations) {
                 doneCount++;
                 run.begin(operation.seed());
@@ -120,7 +120,7 @@ public final class ModelTestRunner {
                     run.verify();
                 }
             }
-            run.begin(swarm.setup().seed());
+            run.begin(features.setup().seed());
             ModelTestDrainCheck.run(run);
             return new Outcome(trace, doneCount, null);
         } catch (InconclusiveModelTestException e) {
@@ -132,7 +132,7 @@ public final class ModelTestRunner {
     }
 
     /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
-    private Outcome shrink(ModelTestFeatureSelection swarm, List<ModelTestOperation> all, Outcome failure) {
+    private Outcome shrink(ModelTestFeatureSelection features, List<ModelTestOperation> all, Outcome failure) {
         Outcome shortest = failure;
         List<ModelTestOperation> operations = all.subList(0, failure.doneCount());
         int runsLeft = shrinkRuns;
@@ -143,7 +143,7 @@ public final class ModelTestRunner {
                     end = Math.min(end - length, operations.size())) {
                 List<ModelTestOperation> shorter = new ArrayList<>(operations);
                 shorter.subList(Math.max(0, end - length), end).clear();
-                Outcome outcome = run(swarm, shorter);
+                Outcome outcome = run(features, shorter);
                 if (outcome.kind().equals(failure.kind())) {
                     shortest = outcome;
                     operations = shorter.subList(0, outcome.doneCount());

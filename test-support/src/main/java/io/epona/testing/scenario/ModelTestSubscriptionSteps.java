@@ -13,11 +13,11 @@ final class ModelTestSubscriptionSteps {
     private ModelTestSubscriptionSteps() {}
 
     private static String clientId(ModelQueue subscription) {
-        return ModelSessionId.clientId(subscription.terms().session().client());
+        return ModelSessionId.clientId(subscription.spec().session().client());
     }
 
     private static String name(ModelQueue subscription) {
-        return subscription.terms().subscription();
+        return subscription.spec().subscription();
     }
 
     /** Mostly one that has messages; null if there is none. */
@@ -43,11 +43,11 @@ final class ModelTestSubscriptionSteps {
         int limit = ModelTestAdminSteps.limit(run);
         if (subscription != null) {
             run.note("purge " + subscription + " " + selector + " limit=" + limit);
-            ModelTestBrokerResponse result = ModelTestAdminSteps.sweep(
+            ModelTestBrokerResponse response = ModelTestAdminSteps.sweep(
                     run,
                     limit == Integer.MAX_VALUE && ModelTestAdminSteps.isQuiet(run),
                     () -> run.admin.purgeSubscription(clientId(subscription), name(subscription), selector, limit));
-            run.expectCount(run.model.sweeps().purge(subscription, selector, limit), result);
+            run.expectCount(run.model.sweeps().purge(subscription, selector, limit), response);
         }
     }
 
@@ -62,8 +62,8 @@ final class ModelTestSubscriptionSteps {
         Supplier<ModelTestBrokerResponse> call =
                 () -> run.admin.deleteSubscription(clientId(subscription), name(subscription), isForced);
         if (subscription.isIdle() && (isForced || subscription.size() == 0)) {
-            ModelTestBrokerResponse result = run.crashable(false, call);
-            run.expectCount(subscription.size(), run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : result);
+            ModelTestBrokerResponse response = run.crashable(false, call);
+            run.expectCount(subscription.size(), run.hasCrashed() ? ModelTestBrokerResponse.ACCEPTED : response);
             run.topology.remove(subscription);
         } else {
             run.expect(false, call.get());

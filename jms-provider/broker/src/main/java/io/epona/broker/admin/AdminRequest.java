@@ -32,8 +32,8 @@ public final class AdminRequest {
         return number;
     }
 
-    public ConnectionAuthorizer permissions() {
-        return connection.permissions();
+    public ConnectionAuthorizer authorizer() {
+        return connection.authorizer();
     }
 
     /** Whether the client has not resumed since it sent the request. */
@@ -43,12 +43,12 @@ public final class AdminRequest {
 
     /** Whether a response would reach the client now. */
     boolean isAwaited() {
-        return isCurrent() && connection.peer() != null;
+        return isCurrent() && connection.clientSocket() != null;
     }
 
     /** Checks a permission in the validation phase. */
     void require(Permission permission, PermissionScope scope) throws RequestRejectedException {
-        check(() -> permissions().require(permission, scope));
+        check(() -> authorizer().require(permission, scope));
     }
 
     /** Runs a step of the validation phase; see {@link RequestFailureGuard}. */
@@ -89,7 +89,7 @@ public final class AdminRequest {
 
     /** Reports a result once everything appended so far is durable. */
     void respondWhenDurable(BulkResult result) {
-        whenDurable(() -> respond(peer -> AdminResponseEncoder.handled(peer, number, result)));
+        whenDurable(() -> respond(socket -> AdminResponseEncoder.handled(socket, number, result)));
     }
 
     /** Rejects the request immediately. */

@@ -33,15 +33,15 @@ public final class AdminResponseEncoder {
     private AdminResponseEncoder() {}
 
     /** @param rows contains one more than the limit if there is a next page */
-    static void listed(ClientSocket peer, long request, List<DestinationLister.Row> rows, int limit) {
+    static void listed(ClientSocket socket, long request, List<DestinationLister.Row> rows, int limit) {
         int count = fitting(rows, Math.min(rows.size(), Math.min(DestinationLister.MAX_ROWS, Math.max(1, limit))));
-        MutableDirectBuffer buffer = peer.begin(HEADER
+        MutableDirectBuffer buffer = socket.begin(HEADER
                 + DestinationsListedEncoder.BLOCK_LENGTH
                 + DestinationsListedEncoder.RowsEncoder.HEADER_SIZE
                 + rowsLength(rows.subList(0, count))
                 + propertiesLength(rows.subList(0, count)));
         DestinationsListedEncoder listed =
-                new DestinationsListedEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
+                new DestinationsListedEncoder().wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder());
         DestinationsListedEncoder.RowsEncoder group = listed.request(request)
                 .complete((short) (count == rows.size() ? 1 : 0))
                 .rowsCount(count);
@@ -60,7 +60,7 @@ public final class AdminResponseEncoder {
                     .putClientId(clientId, 0, clientId.length);
         }
         addProperties(listed, rows.subList(0, count));
-        peer.end(HEADER + listed.encodedLength());
+        socket.end(HEADER + listed.encodedLength());
     }
 
     private static int fitting(List<DestinationLister.Row> rows, int limit) {
@@ -109,10 +109,10 @@ public final class AdminResponseEncoder {
         }
     }
 
-    static void handled(ClientSocket peer, long request, BulkResult result) {
-        MutableDirectBuffer buffer = peer.begin(HEADER + MessagesHandledEncoder.BLOCK_LENGTH);
+    static void handled(ClientSocket socket, long request, BulkResult result) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + MessagesHandledEncoder.BLOCK_LENGTH);
         MessagesHandledEncoder handled = new MessagesHandledEncoder()
-                .wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder())
+                .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
                 .request(request)
                 .complete((short) (result.isComplete() ? 1 : 0))
                 .priority((short) result.cursor().priority())
@@ -120,30 +120,30 @@ public final class AdminResponseEncoder {
                 .lastMessage(result.cursor().lastMessage())
                 .afterMessage(result.cursor().afterMessage())
                 .passedOver(result.skipped());
-        peer.end(HEADER + handled.encodedLength());
+        socket.end(HEADER + handled.encodedLength());
     }
 
-    public static void backupBegun(ClientSocket peer, long request, BackupSnapshot snapshot) {
-        MutableDirectBuffer buffer = peer.begin(HEADER + BackupBegunEncoder.BLOCK_LENGTH);
+    public static void backupBegun(ClientSocket socket, long request, BackupSnapshot snapshot) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + BackupBegunEncoder.BLOCK_LENGTH);
         BackupBegunEncoder frame =
-                new BackupBegunEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
-        peer.end(HEADER + snapshot.encode(frame.request(request)).encodedLength());
+                new BackupBegunEncoder().wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder());
+        socket.end(HEADER + snapshot.encode(frame.request(request)).encodedLength());
     }
 
-    public static void backupRead(ClientSocket peer, long request, BackupChunk chunk) {
-        MutableDirectBuffer buffer = peer.begin(HEADER
+    public static void backupRead(ClientSocket socket, long request, BackupChunk chunk) {
+        MutableDirectBuffer buffer = socket.begin(HEADER
                 + BackupReadEncoder.BLOCK_LENGTH
                 + BackupReadEncoder.contentHeaderLength()
                 + chunk.content().length);
         BackupReadEncoder frame =
-                new BackupReadEncoder().wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder());
-        peer.end(HEADER + chunk.encode(frame.request(request)).encodedLength());
+                new BackupReadEncoder().wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder());
+        socket.end(HEADER + chunk.encode(frame.request(request)).encodedLength());
     }
 
-    public static void inspected(ClientSocket peer, long request, List<String> columns, ReportPageBuilder page) {
-        MutableDirectBuffer buffer = peer.begin(length(columns, page));
+    public static void inspected(ClientSocket socket, long request, List<String> columns, ReportPageBuilder page) {
+        MutableDirectBuffer buffer = socket.begin(length(columns, page));
         InspectedEncoder frame = new InspectedEncoder()
-                .wrapAndApplyHeader(buffer, peer.offset(), new MessageHeaderEncoder())
+                .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
                 .request(request)
                 .complete((short) (page.isComplete() ? 1 : 0))
                 .next(page.next());
@@ -158,7 +158,7 @@ public final class AdminResponseEncoder {
                 put(cells.next(), value);
             }
         }
-        peer.end(HEADER + frame.encodedLength());
+        socket.end(HEADER + frame.encodedLength());
     }
 
     private static ValueKind kind(Object value) {

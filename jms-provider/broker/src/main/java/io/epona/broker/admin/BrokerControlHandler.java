@@ -29,7 +29,7 @@ public final class BrokerControlHandler {
     public void closeConnection(AdminRequest request, String id) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         connections.close(id);
-        request.permissions().audit("disconnected", "connection", id);
+        request.authorizer().audit("disconnected", "connection", id);
         request.done();
     }
 
@@ -37,7 +37,7 @@ public final class BrokerControlHandler {
     public void reload(AdminRequest request) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         access.reload(problem -> loop.schedule(0, () -> {
-            request.permissions().audit(problem == null ? "reloaded" : "not reloaded");
+            request.authorizer().audit(problem == null ? "reloaded" : "not reloaded");
             if (problem == null) {
                 request.done();
             } else {
@@ -49,11 +49,11 @@ public final class BrokerControlHandler {
     /** Makes the leader of this term step down. A failure affects only this request. */
     public void stepDown(AdminRequest request, long term) throws RequestRejectedException {
         request.check(() -> {
-            request.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+            request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
             boolean isDue = leadership.checkStepDown(term);
             request.done();
             if (isDue) {
-                request.permissions().audit("stepped down", "term", term);
+                request.authorizer().audit("stepped down", "term", term);
                 // The broker stops with its leadership, and a client that knows only this node must get the response
                 // before that.
                 loop.flush();

@@ -58,13 +58,13 @@ public final class BulkMessageOperations {
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private final QueueScanBudget budget = new QueueScanBudget();
     private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
     private final IntArrayList foundIndexes = new IntArrayList();
     private final LongArrayList removed = new LongArrayList();
-    private final RequeuedMessages returned = new RequeuedMessages();
+    private final RequeuedMessages requeued = new RequeuedMessages();
     private int waitingCount;
     private long skippedCount;
     private boolean isScheduled;
@@ -78,19 +78,19 @@ public final class BulkMessageOperations {
     }
 
     /** Processes one batch of a queue's messages, for a user who administers the queue and the target. */
-    public void sweep(AdminRequest request, String queue, BulkRequest sweep) throws RequestRejectedException {
+    public void sweep(AdminRequest request, String queue, BulkRequest bulkRequest) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.queue(queue));
-        if (sweep.target() != null) {
-            request.require(Permission.ADMINISTER, PermissionScope.queue(sweep.target()));
+        if (bulkRequest.target() != null) {
+            request.require(Permission.ADMINISTER, PermissionScope.queue(bulkRequest.target()));
         }
-        sweep(request, DestinationAdminHandler.requireQueue(state.destinations(), queue), sweep);
+        sweep(request, DestinationAdminHandler.requireQueue(state.destinations(), queue), bulkRequest);
     }
 
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
-    void sweep(AdminRequest request, MessageQueue queue, BulkRequest sweep) throws RequestRejectedException {
-        MessageSelector selector = request.get(() -> SelectorTextParser.parse(sweep.selector()));
-        if (sweep.target() != null
-                && DestinationAdminHandler.requireQueue(state.destinations(), sweep.target()) == queue) {
+    void sweep(AdminRequest request, MessageQueue queue, BulkRequest bulkRequest) throws RequestRejectedException {
+        MessageSelector selector = request.get(() -> SelectorTextParser.parse(bulkRequest.selector()));
+        if (bulkRequest.target() != null
+                && DestinationAdminHandler.requireQueue(state.destinations(), bulkRequest.target()) == queue) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + queue.name());
         }
@@ -98,15 +98,15 @@ public final class BulkMessageOperations {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
-        long last = sweep.cursor().lastMessage() == 0
-                ? state.publisher().lastNumber()
-                : sweep.cursor().lastMessage();
-        QueueIterator walk = new QueueIterator(
-                queue, last, sweep.cursor().priority(), sweep.cursor().afterMessage());
+        long last = bulkRequest.cursor().lastMessage() == 0
+                ? state.router().lastNumber()
+                : bulkRequest.cursor().lastMessage();
+        QueueIterator iterator = new QueueIterator(
+                queue, last, bulkRequest.cursor().priority(), bulkRequest.cursor().afterMessage());
         request.whenDurable(() -> {
-            enqueue(queue, sweep.isForced(), () -> {
+            enqueue(queue, bulkRequest.isForced(), () -> {
                 if (request.isAwaited()) {
-                    step(request, sweep, queue, walk, selector, last);
+                    step(request, bulkRequest, queue, iterator, selector, last);
                 }
             });
         });
@@ -141,26 +141,26 @@ public final class BulkMessageOperations {
 
     private void step(
             AdminRequest request,
-            BulkRequest sweep,
+            BulkRequest bulkRequest,
             MessageQueue queue,
-            QueueIterator walk,
+            QueueIterator iterator,
             MessageSelector selector,
             long last) {
         try {
             requireStillThere(queue);
-            int limit = Math.min(MAX_MESSAGES, sweep.limit());
-            request.check(() -> find(walk, selector, limit, sweep.target() != null, sweep.isOfDelayed()));
-            if (sweep.isOfDelayed()) {
-                amendHistory(queue, sweep.dueMs() < 0 ? MessageHistoryMetadata.CANCELLED : sweep.dueMs());
+            int limit = Math.min(MAX_MESSAGES, bulkRequest.limit());
+            request.check(() -> find(iterator, selector, limit, bulkRequest.target() != null, bulkRequest.isOfDelayed()));
+            if (bulkRequest.isOfDelayed()) {
+                amendHistory(queue, bulkRequest.dueMs() < 0 ? MessageHistoryMetadata.CANCELLED : bulkRequest.dueMs());
             }
-            if (sweep.isOfDelayed() && sweep.dueMs() >= 0) {
-                reschedule(queue, sweep.dueMs());
-            } else if (sweep.target() == null) {
+            if (bulkRequest.isOfDelayed() && bulkRequest.dueMs() >= 0) {
+                reschedule(queue, bulkRequest.dueMs());
+            } else if (bulkRequest.target() == null) {
                 remove(queue);
             } else {
-                move(queue, sweep.target());
+                move(queue, bulkRequest.target());
             }
-            if (!sweep.isOfDelayed() || sweep.dueMs() < 0) {
+            if (!bulkRequest.isOfDelayed() || bulkRequest.dueMs() < 0) {
                 deliveries.statistics().onTaken(queue, foundChunks.size());
             }
         } catch (RequestRejectedException e) {
@@ -168,23 +168,23 @@ public final class BulkMessageOperations {
             return;
         }
         if (!foundChunks.isEmpty()) {
-            audit(request.permissions(), queue.fullName(), sweep, foundChunks.size());
+            audit(request.authorizer(), queue.fullName(), bulkRequest, foundChunks.size());
         }
-        BulkCursor cursor = new BulkCursor(last, Math.max(0, walk.priority()), walk.number());
-        request.respondWhenDurable(new BulkResult(foundChunks.size(), skippedCount, cursor, walk.isAtEnd()));
+        BulkCursor cursor = new BulkCursor(last, Math.max(0, iterator.priority()), iterator.number());
+        request.respondWhenDurable(new BulkResult(foundChunks.size(), skippedCount, cursor, iterator.isAtEnd()));
     }
 
-    private static void audit(ConnectionAuthorizer permissions, QueueName source, BulkRequest sweep, long count) {
+    private static void audit(ConnectionAuthorizer authorizer, QueueName source, BulkRequest bulkRequest, long count) {
         PermissionScope queue = PermissionScope.queue(source.destination());
         if (source.isTopic()) {
-            permissions.auditSubscription("purged", source, count);
-        } else if (sweep.isOfDelayed()) {
-            permissions.audit(sweep.dueMs() < 0 ? "cancelled" : "rescheduled", "destination", queue, "messages", count);
-        } else if (sweep.target() == null) {
-            permissions.audit("purged", "destination", queue, "messages", count);
+            authorizer.auditSubscription("purged", source, count);
+        } else if (bulkRequest.isOfDelayed()) {
+            authorizer.audit(bulkRequest.dueMs() < 0 ? "cancelled" : "rescheduled", "destination", queue, "messages", count);
+        } else if (bulkRequest.target() == null) {
+            authorizer.audit("purged", "destination", queue, "messages", count);
         } else {
-            PermissionScope target = PermissionScope.queue(sweep.target());
-            permissions.audit("moved", "destination", queue, "target", target, "messages", count);
+            PermissionScope target = PermissionScope.queue(bulkRequest.target());
+            authorizer.audit("moved", "destination", queue, "target", target, "messages", count);
         }
     }
 
@@ -200,16 +200,16 @@ public final class BulkMessageOperations {
     }
 
     /** Collects the messages first, because the queue must not change during iteration. */
-    private void find(QueueIterator walk, MessageSelector selector, int limit, boolean isMove, boolean isOfDelayed) {
+    private void find(QueueIterator iterator, MessageSelector selector, int limit, boolean isMove, boolean isOfDelayed) {
         foundChunks.clear();
         foundIndexes.clear();
         skippedCount = 0;
         long bytes = 0;
         QueueEntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
-        while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && walk.next(budget)) {
-            QueueEntryChunk chunk = walk.chunk();
-            int index = walk.index();
+        while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && iterator.next(budget)) {
+            QueueEntryChunk chunk = iterator.chunk();
+            int index = iterator.index();
             if (filter != null) {
                 if (!filter.mayMatch(chunk, index, budget)) {
                     continue;
@@ -252,16 +252,16 @@ public final class BulkMessageOperations {
 
     /** The journal records this like requeued messages that await redelivery. */
     private void reschedule(MessageQueue queue, long dueMs) {
-        returned.clear();
+        requeued.clear();
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
             if (isPersistent(queue, chunk, index)) {
-                returned.add(chunk.number(index), chunk.deliveryCount(index), dueMs);
+                requeued.add(chunk.number(index), chunk.deliveryCount(index), dueMs);
             }
             QueueEntryDeadlines.moveTo(queue, chunk, index, dueMs);
         }
-        new RequeueRecordEncoder(state.effects()).messagesRescheduled(queue.number(), returned);
+        new RequeueRecordEncoder(state.effects()).messagesRescheduled(queue.number(), requeued);
         deliveries.schedule(queue);
     }
 
@@ -290,7 +290,7 @@ public final class BulkMessageOperations {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
         }
         DestinationAdminHandler.requireQueue(state.destinations(), targetName);
-        SendDestination target = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
+        SendDestination destination = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
@@ -300,8 +300,8 @@ public final class BulkMessageOperations {
                 // The message was damaged after it was collected, and is left to the quarantine.
                 continue;
             }
-            StoredMessage moved = rewriter.toQueue(original, targetName, chunk.dueMs(index));
-            state.publisher().publish(target, moved, null, null, !wasInJournal);
+            StoredMessage moved = copier.toQueue(original, targetName, chunk.dueMs(index));
+            state.router().publish(destination, moved, null, null, !wasInJournal);
             removed.clear();
             deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
             deliveries.remove(queue, chunk, index, removed);

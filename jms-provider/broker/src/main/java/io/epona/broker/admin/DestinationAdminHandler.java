@@ -35,24 +35,24 @@ public final class DestinationAdminHandler {
 
     public void list(AdminRequest request, DestinationLister.Query query) throws RequestRejectedException {
         request.check(() -> {
-            ConnectionAuthorizer permissions = request.permissions();
-            if (!access.hasPermissionRules() && !permissions.isMonitor()) {
-                permissions.require(Permission.ADMINISTER, PermissionScope.BROKER);
+            ConnectionAuthorizer authorizer = request.authorizer();
+            if (!access.hasPermissionRules() && !authorizer.isMonitor()) {
+                authorizer.require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
             List<DestinationLister.Row> rows =
-                    lister.destinations(query, row -> permissions.mayMonitor(scope(row.kind(), row.name())));
-            request.respond(peer -> AdminResponseEncoder.listed(peer, request.number(), rows, query.limit()));
+                    lister.destinations(query, row -> authorizer.mayMonitor(scope(row.kind(), row.name())));
+            request.respond(socket -> AdminResponseEncoder.listed(socket, request.number(), rows, query.limit()));
         });
     }
 
     public void listSubscriptions(AdminRequest request, String topic, SubscriptionKey after, int limit)
             throws RequestRejectedException {
         request.check(() -> {
-            if (!request.permissions().isMonitor()) {
-                request.permissions().require(Permission.ADMINISTER, PermissionScope.topic(topic));
+            if (!request.authorizer().isMonitor()) {
+                request.authorizer().require(Permission.ADMINISTER, PermissionScope.topic(topic));
             }
             List<DestinationLister.Row> rows = lister.subscriptions(requireTopic(topic), limit, after);
-            request.respond(peer -> AdminResponseEncoder.listed(peer, request.number(), rows, limit));
+            request.respond(socket -> AdminResponseEncoder.listed(socket, request.number(), rows, limit));
         });
     }
 
@@ -93,7 +93,7 @@ public final class DestinationAdminHandler {
                     ErrorCode.INVALID_DESTINATION, "name is reserved for temporary destinations: name=" + name);
         }
         if (isNew) {
-            request.permissions().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
+            request.authorizer().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
         if (kind == DestinationKind.QUEUE) {
             destinations.createQueue(name);
@@ -104,7 +104,7 @@ public final class DestinationAdminHandler {
                     ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
         }
         if (isNew) {
-            request.permissions().audit("created", "destination", scope(kind, name));
+            request.authorizer().audit("created", "destination", scope(kind, name));
         }
     }
 
@@ -124,7 +124,7 @@ public final class DestinationAdminHandler {
         } else {
             destinations.setProperties(requireQueue(destinations, name), properties);
         }
-        request.permissions().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
+        request.authorizer().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
         request.doneWhenDurable();
     }
 
@@ -139,7 +139,7 @@ public final class DestinationAdminHandler {
             if (pattern != null && !pattern.isEmpty()) {
                 String target = DeliveryPolicy.queueOf(pattern, name);
                 DeadLetterRoutes.checkName(target);
-                request.permissions().require(Permission.ADMINISTER, PermissionScope.queue(target));
+                request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(target));
             }
         }
     }
@@ -152,7 +152,7 @@ public final class DestinationAdminHandler {
             long messageCount = destinations.queuesOf(name, !isTopic).stream()
                     .mapToLong(MessageQueue::messageCount)
                     .sum();
-            request.permissions().checkRoomFor(ObjectSizeEstimates.LAST_VALUE_KEY * messageCount);
+            request.authorizer().checkRoomFor(ObjectSizeEstimates.LAST_VALUE_KEY * messageCount);
         }
     }
 
@@ -179,7 +179,7 @@ public final class DestinationAdminHandler {
         long count = kind == DestinationKind.TOPIC
                 ? deleter.deleteTopic(requireTopic(name), isForced)
                 : deleter.deleteQueue(requireQueue(destinations, name), isForced);
-        request.permissions().audit("deleted", "destination", scope(kind, name), "messages", count);
+        request.authorizer().audit("deleted", "destination", scope(kind, name), "messages", count);
         request.respondWhenDurable(BulkResult.ofDeletion(count));
     }
 }

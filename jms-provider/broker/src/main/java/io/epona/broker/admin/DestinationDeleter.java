@@ -27,7 +27,7 @@ public final class DestinationDeleter {
 
     /** @return how many messages were dropped */
     long deleteQueue(MessageQueue queue, boolean isForced) throws RequestRejectedException {
-        long preparedCount = state.branches().countPreparedFor(queue, state.publisher());
+        long preparedCount = state.branches().countPreparedFor(queue, state.router());
         if (!isForced && (preparedCount > 0 || !isUnused(queue))) {
             throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
@@ -35,7 +35,7 @@ public final class DestinationDeleter {
                             + queue.messageCount() + " inFlight=" + queue.lockedCount() + " prepared=" + preparedCount);
         }
         long count = empty(queue);
-        state.history().onDeleted(true, queue.name(), state.publisher().takeNumber());
+        state.history().onDeleted(true, queue.name(), state.router().takeNumber());
         state.destinations().deleteQueue(queue);
         state.history().gaps().onDeleted(true, queue.name());
         return count;
@@ -72,7 +72,7 @@ public final class DestinationDeleter {
                             + " inFlight=" + queue.lockedCount());
         }
         long count = queue.messageCount();
-        long preparedCount = state.branches().countPreparedFor(queue, state.publisher());
+        long preparedCount = state.branches().countPreparedFor(queue, state.router());
         if (!isForced && (count > 0 || preparedCount > 0)) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
@@ -105,7 +105,7 @@ public final class DestinationDeleter {
             count += queue.messageCount();
             connections.dropConsumers(queue);
         }
-        state.history().onDeleted(false, topic.name(), state.publisher().takeNumber());
+        state.history().onDeleted(false, topic.name(), state.router().takeNumber());
         state.destinations().deleteTopic(topic);
         state.history().gaps().onDeleted(false, topic.name());
         deliveries.statistics().forgetTopic(topic.name());

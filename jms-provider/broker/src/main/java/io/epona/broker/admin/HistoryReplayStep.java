@@ -39,7 +39,7 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
     private final ReplayParameters parameters;
     private final MessageHistoryReader history;
     private final long last;
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private int taskCount;
     private long count;
     private boolean isOver;
@@ -101,8 +101,8 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
             return;
         }
         try {
-            SendDestination target = requireTarget();
-            state.effects().deferrable(true).run(() -> publishSome(target));
+            SendDestination destination = requireTarget();
+            state.effects().deferrable(true).run(() -> publishSome(destination));
         } catch (RequestRejectedException e) {
             history.close();
             end();
@@ -142,15 +142,15 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         return state.destinations().target(parameters.target(), true, DestinationAuthorizer.BROKER);
     }
 
-    private void publishSome(SendDestination target) {
+    private void publishSome(SendDestination destination) {
         JournalEffectWriter effects = state.effects();
         history.refill(TASK_LENGTH);
         while (history.next(last)) {
             StoredMessage copy =
-                    rewriter.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));
+                    copier.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));
             ProducerSequence origin = new ProducerSequence(parameters.replay(), history.number());
-            state.publisher().publish(target, copy, null, origin, true);
-            state.producers().advance(parameters.replay(), history.number(), effects.lastPosition());
+            state.router().publish(destination, copy, null, origin, true);
+            state.duplicateDetector().advance(parameters.replay(), history.number(), effects.lastPosition());
             count++;
         }
         // The log pin also advances where nothing matched, so a resumed replay must not need that part again.

@@ -71,7 +71,7 @@ public final class ReplayRequestHandler {
     }
 
     /** A replay's cached cursor, with the source and selector for which it is valid. */
-    private record ReplayCursor(PermissionScope source, String selector, MessageHistoryReader past) {
+    private record ReplayCursor(PermissionScope source, String selector, MessageHistoryReader historyReader) {
         boolean isFor(ReplayParameters wanted) {
             return source.equals(wanted.source()) && selector.equals(wanted.selector());
         }
@@ -111,8 +111,8 @@ public final class ReplayRequestHandler {
     }
 
     private MessageSelector validate(AdminRequest request, ReplayParameters wanted) throws RequestRejectedException {
-        request.permissions().require(Permission.ADMINISTER, wanted.source());
-        request.permissions().require(Permission.ADMINISTER, PermissionScope.queue(wanted.target()));
+        request.authorizer().require(Permission.ADMINISTER, wanted.source());
+        request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(wanted.target()));
         MessageSelector selector = SelectorTextParser.parse(wanted.selector());
         requireDestinations(wanted);
         return selector;
@@ -142,7 +142,7 @@ public final class ReplayRequestHandler {
     }
 
     private boolean isKnown(long replay) {
-        DuplicateSendDetector producers = state.producers();
+        DuplicateSendDetector producers = state.duplicateDetector();
         return replay != 0 && producers.lastSequence(replay) != 0 && producers.lastSequence(endOf(replay)) != 0;
     }
 
@@ -160,13 +160,13 @@ public final class ReplayRequestHandler {
                     ErrorCode.ILLEGAL_STATE,
                     "replay ends before it begins: from=" + text(wanted.fromMs()) + " to=" + text(wanted.toMs()));
         }
-        MessageAges ages = state.destinations().targets().ages();
+        MessageAges ages = state.destinations().sendDestinations().ages();
         // Sequence 0 stands for an unknown producer.
         long after = Math.max(1, ages.lastNumberBefore(wanted.fromMs()));
         MessageHistoryReader.requireComplete(state.history(), source(wanted), after);
         MessageHistoryReader history = open(wanted, selector, after);
-        DuplicateSendDetector producers = state.producers();
-        long replay = state.publisher().takeNumber();
+        DuplicateSendDetector producers = state.duplicateDetector();
+        long replay = state.router().takeNumber();
         cursors.put(replay, new ReplayCursor(wanted.source(), wanted.selector(), history));
         long last = wanted.toMs() == 0 ? replay : ages.lastNumberBefore(wanted.toMs());
         note(replay, after);
@@ -174,7 +174,7 @@ public final class ReplayRequestHandler {
         producers.abandon(replay);
         producers.abandon(endOf(replay));
         name.assign(replay);
-        request.permissions()
+        request.authorizer()
                 .audit(
                         "replayed",
                         "destination",
@@ -229,7 +229,7 @@ public final class ReplayRequestHandler {
 
     /** Records that a replay has processed the messages up to a number. */
     void notePassed(long replay, long number) {
-        if (number > state.producers().lastSequence(replay)) {
+        if (number > state.duplicateDetector().lastSequence(replay)) {
             note(replay, number);
         }
     }
@@ -241,12 +241,12 @@ public final class ReplayRequestHandler {
 
     private void note(long producer, long sequence) {
         state.effects().producerAdvanced(producer, sequence);
-        state.producers().advance(producer, sequence, state.effects().lastPosition());
+        state.duplicateDetector().advance(producer, sequence, state.effects().lastPosition());
     }
 
     private void advance(AdminRequest request, ReplayParameters wanted, MessageSelector selector)
             throws RequestRejectedException {
-        DuplicateSendDetector producers = state.producers();
+        DuplicateSendDetector producers = state.duplicateDetector();
         long replayed = producers.lastSequence(wanted.replay());
         long last = producers.lastSequence(endOf(wanted.replay()));
         if (!isKnown(wanted.replay())) {
@@ -268,14 +268,14 @@ public final class ReplayRequestHandler {
         long after = Math.max(replayed, wanted.after());
         if (after >= last) {
             if (cursor != null) {
-                cursor.past().close();
+                cursor.historyReader().close();
             }
             request.respondWhenDurable(BulkResult.ofHistory(0, wanted.replay(), after, true));
             return;
         }
         requireSource(wanted);
         MessageHistoryReader history =
-                cursor != null && cursor.isFor(wanted) ? cursor.past() : open(wanted, selector, after);
+                cursor != null && cursor.isFor(wanted) ? cursor.historyReader() : open(wanted, selector, after);
         HistoryReplayStep step = new HistoryReplayStep(state, throttle, loop, this, request, wanted, history, last);
         steps.put(wanted.replay(), step);
         step.schedule();

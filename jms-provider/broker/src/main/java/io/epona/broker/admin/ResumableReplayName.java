@@ -20,39 +20,39 @@ final class ResumableReplayName {
     private final boolean isEmpty;
     private final long producer;
 
-    /** @param wanted a request whose target queue exists */
-    ResumableReplayName(BrokerState state, ReplayParameters wanted, String name) {
+    /** @param parameters a request whose target queue exists */
+    ResumableReplayName(BrokerState state, ReplayParameters parameters, String name) {
         this.state = state;
         isEmpty = name.isEmpty();
         // A target that was deleted and recreated has a new number, and none of the messages replayed earlier.
-        int target = state.destinations().findQueue(wanted.target()).number();
-        String whole = String.join("\0", name, wanted.source().toString(), wanted.selector(), Integer.toString(target));
+        int target = state.destinations().findQueue(parameters.target()).number();
+        String whole = String.join("\0", name, parameters.source().toString(), parameters.selector(), Integer.toString(target));
         producer = RANGE
                 | UUID.nameUUIDFromBytes(whole.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits() & RANGE - 1;
     }
 
     /** Returns the number of the named replay; 0 if there is none. */
     long replay() {
-        return isEmpty ? 0 : state.producers().lastSequence(producer);
+        return isEmpty ? 0 : state.duplicateDetector().lastSequence(producer);
     }
 
     /** Assigns the name to a replay, whose number must exceed that of all earlier ones. */
     void assign(long replay) {
         if (!isEmpty) {
             state.effects().producerAdvanced(producer, replay);
-            state.producers().advance(producer, replay, state.effects().lastPosition());
+            state.duplicateDetector().advance(producer, replay, state.effects().lastPosition());
             keep();
         }
     }
 
     /** Restarts the name's retention period. */
     void keep() {
-        state.producers().abandon(producer);
+        state.duplicateDetector().abandon(producer);
     }
 
     /** @param replay the replay that the name must refer to; 0 for any */
     void forget(long replay) {
-        if ((replay == 0 || replay == replay()) && state.producers().forget(producer)) {
+        if ((replay == 0 || replay == replay()) && state.duplicateDetector().forget(producer)) {
             state.effects().producerForgotten(producer);
         }
     }

@@ -55,24 +55,24 @@ public final class ScheduleRequestHandler {
             ScheduleSizeValidator.check(definition.properties(), definition.body());
             return parse(cron, definition.zone());
         });
-        if (line.needsEffectsVersion7() && !state.effects().format().allows(CRON_VERSION)) {
+        if (line.needsEffectsVersion7() && !state.effects().versions().allows(CRON_VERSION)) {
             throw rejection("cron expression is not supported by all nodes, upgrade them first: cron=\"" + cron + '"');
         }
-        state.destinations().target(destination, isForQueue, request.permissions());
-        long number = state.publisher().takeNumber();
+        state.destinations().target(destination, isForQueue, request.authorizer());
+        long number = state.router().takeNumber();
         CronSchedule schedule = new CronSchedule(
                 number, name, line, isForQueue, destination, definition.properties(), definition.body());
-        request.permissions().checkRoomFor(schedule.heapBytes());
+        request.authorizer().checkRoomFor(schedule.heapBytes());
         scheduler.add(schedule);
-        request.permissions()
+        request.authorizer()
                 .audit("scheduled", "name", name, "cron", cron, "zone", definition.zone(), "destination", scope);
         request.doneWhenDurable();
     }
 
     private void validate(AdminRequest request, String name, DestinationKind kind, PermissionScope scope)
             throws RequestRejectedException {
-        request.permissions().require(Permission.ADMINISTER, scope);
-        request.permissions().require(Permission.SEND, scope);
+        request.authorizer().require(Permission.ADMINISTER, scope);
+        request.authorizer().require(Permission.SEND, scope);
         DestinationNameValidator.check(name);
         if (kind == DestinationKind.NONE
                 || TemporaryDestinations.isTemporary(scope.name())
@@ -107,9 +107,9 @@ public final class ScheduleRequestHandler {
         PermissionScope scope = schedule.isForQueue()
                 ? PermissionScope.queue(schedule.destination())
                 : PermissionScope.topic(schedule.destination());
-        request.permissions().require(Permission.ADMINISTER, scope);
+        request.authorizer().require(Permission.ADMINISTER, scope);
         scheduler.remove(schedule);
-        request.permissions().audit("unscheduled", "name", name, "destination", scope);
+        request.authorizer().audit("unscheduled", "name", name, "destination", scope);
         request.doneWhenDurable();
     }
 

@@ -28,22 +28,22 @@ public final class SubscriptionAdminHandler {
     }
 
     /** @param isAll whether the whole operation has neither a selector nor a limit */
-    public void purge(AdminRequest request, SubscriptionKey key, BulkRequest sweep, boolean isAll)
+    public void purge(AdminRequest request, SubscriptionKey key, BulkRequest bulkRequest, boolean isAll)
             throws RequestRejectedException {
         MessageQueue queue = require(request, key).queue();
         if (catchUp.isCatchingUp(queue)) {
             // The catch-up would refill the backlog. Waiting for its end would wait forever on a full disk.
-            boolean isOfAll = isAll && sweep.selector().isEmpty();
-            if (!isOfAll || sweep.cursor().lastMessage() != 0) {
+            boolean isOfAll = isAll && bulkRequest.selector().isEmpty();
+            if (!isOfAll || bulkRequest.cursor().lastMessage() != 0) {
                 throw new RequestRejectedException(
                         ErrorCode.ILLEGAL_STATE,
                         "subscription is catching up, retry later or purge without selector and limit: "
                                 + key.describe());
             }
             catchUp.skipHistory(queue);
-            request.permissions().auditSubscription("catch-up ended", queue.fullName(), queue.messageCount());
+            request.authorizer().auditSubscription("catch-up ended", queue.fullName(), queue.messageCount());
         }
-        bulkOperations.sweep(request, queue, sweep);
+        bulkOperations.sweep(request, queue, bulkRequest);
     }
 
     public void delete(AdminRequest request, SubscriptionKey key, boolean isForced) throws RequestRejectedException {
@@ -55,11 +55,11 @@ public final class SubscriptionAdminHandler {
                     "subscription is catching up, force the deletion to drop its messages: " + key.describe());
         }
         long count = deleter.deleteSubscription(subscription, isForced);
-        request.permissions().auditSubscription("deleted", queue.fullName(), count);
+        request.authorizer().auditSubscription("deleted", queue.fullName(), count);
         request.respondWhenDurable(BulkResult.ofDeletion(count));
     }
 
     private DurableSubscription require(AdminRequest request, SubscriptionKey key) throws RequestRejectedException {
-        return request.get(() -> request.permissions().requireSubscription(Permission.ADMINISTER, destinations, key));
+        return request.get(() -> request.authorizer().requireSubscription(Permission.ADMINISTER, destinations, key));
     }
 }

@@ -35,7 +35,7 @@ public final class SubscriptionSeekHandler {
 
     private final BrokerState state;
     private final SubscriptionCatchUpCoordinator catchUp;
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
 
@@ -43,12 +43,12 @@ public final class SubscriptionSeekHandler {
     public SubscriptionSeekHandler(
             BrokerState state,
             SubscriptionCatchUpCoordinator catchUp,
-            IndexedJournal log,
+            IndexedJournal journal,
             boolean isDurable,
             BrokerEventLoop loop) {
         this.state = state;
         this.catchUp = catchUp;
-        this.log = log;
+        this.journal = journal;
         this.isDurable = isDurable;
         this.loop = loop;
     }
@@ -74,10 +74,10 @@ public final class SubscriptionSeekHandler {
     private static void requirePermission(AdminRequest request, DestinationKind kind, String destination)
             throws RequestRejectedException {
         if (kind != DestinationKind.NONE && destination.isEmpty()) {
-            request.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+            request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
         } else if (kind != DestinationKind.NONE) {
             boolean isTopic = kind == DestinationKind.TOPIC;
-            request.permissions()
+            request.authorizer()
                     .require(
                             Permission.RECEIVE,
                             isTopic ? PermissionScope.topic(destination) : PermissionScope.queue(destination));
@@ -93,7 +93,7 @@ public final class SubscriptionSeekHandler {
         private final byte[] id;
         private final long after;
         private final EncodedMessage encoded = new EncodedMessage();
-        private StoredMessageSearch past;
+        private StoredMessageSearch search;
         private int taskCount;
 
         Search(AdminRequest request, DestinationKind kind, byte[] destination, String id, long after) {
@@ -119,18 +119,18 @@ public final class SubscriptionSeekHandler {
 
         private void step() throws RequestRejectedException {
             try {
-                past = past == null
+                search = search == null
                         ? new StoredMessageSearch(
-                                log, state.history(), after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
-                        : past;
-                boolean isFound = !past.isLost() && find();
-                taskCount += past.isInRuns() ? 0 : 1;
-                if (isFound || past.isLost() || past.isAtEnd() || taskCount == TASKS) {
-                    past.close();
-                    long number = isFound ? past.found() : past.number();
+                                journal, state.history(), after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
+                        : search;
+                boolean isFound = !search.isLost() && find();
+                taskCount += search.isInRuns() ? 0 : 1;
+                if (isFound || search.isLost() || search.isAtEnd() || taskCount == TASKS) {
+                    search.close();
+                    long number = isFound ? search.found() : search.number();
                     BulkResult result =
                             BulkResult.ofHistory(isFound ? 1 : 0, number, number, isFound || taskCount < TASKS);
-                    request.respond(peer -> AdminResponseEncoder.handled(peer, request.number(), result));
+                    request.respond(socket -> AdminResponseEncoder.handled(socket, request.number(), result));
                 } else {
                     loop.schedule(0, this::run);
                 }
@@ -146,9 +146,9 @@ public final class SubscriptionSeekHandler {
         }
 
         private boolean find() {
-            past.refill(TASK_LENGTH);
-            while (past.next(Long.MAX_VALUE)) {
-                StoredMessage message = past.message();
+            search.refill(TASK_LENGTH);
+            while (search.next(Long.MAX_VALUE)) {
+                StoredMessage message = search.message();
                 if (encoded.wrap(message.buffer(), message.offset(), message.length())
                         && (kind == DestinationKind.NONE || encoded.isForQueue() == (kind == DestinationKind.QUEUE))
                         && encoded.has(MessagePart.MESSAGE_ID, id)
@@ -163,7 +163,7 @@ public final class SubscriptionSeekHandler {
     public void seek(AdminRequest request, String clientId, String name, long from) throws RequestRejectedException {
         DurableSubscription subscription = require(clientId, name);
         PermissionScope topic = PermissionScope.topic(subscription.topic().name());
-        request.permissions().require(Permission.ADMINISTER, topic);
+        request.authorizer().require(Permission.ADMINISTER, topic);
         if (!subscription.queue().isIdle()
                 || !subscription.queue().awaitedHolders().all().isEmpty()) {
             throw new RequestRejectedException(
@@ -180,7 +180,7 @@ public final class SubscriptionSeekHandler {
         } else {
             catchUp.seek(subscription, after, from != Beginning.OLDEST, gap -> respondToSeek(request, gap));
         }
-        request.permissions()
+        request.authorizer()
                 .audit("sought", "destination", topic, "clientId", clientId, "subscription", name, "from", from);
     }
 
@@ -204,8 +204,8 @@ public final class SubscriptionSeekHandler {
             return exact;
         }
         List<DurableSubscription> found = destinations.subscriptions().stream()
-                .filter(each -> each.key().name().equals(name))
-                .filter(each -> clientId.isEmpty() || each.key().clientId().equals(clientId))
+                .filter(durableSubscription -> durableSubscription.key().name().equals(name))
+                .filter(durableSubscription -> clientId.isEmpty() || durableSubscription.key().clientId().equals(clientId))
                 .toList();
         if (found.size() == 1) {
             return found.get(0);

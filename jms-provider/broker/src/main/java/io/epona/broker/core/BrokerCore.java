@@ -101,12 +101,12 @@ public final class BrokerCore {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final BrokerState state;
     private final AccessControl access;
     private final FlowControl flow;
     private final DeliveryScheduler deliveries;
-    private final ResponsesAwaitingDurability confirmations;
+    private final ResponsesAwaitingDurability awaitingDurability;
     private final XaBranchAssociations branches;
     private final LargeTransactionCommitter largeCommitter;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
@@ -115,7 +115,7 @@ public final class BrokerCore {
     private final ConnectionAcceptor acceptor;
     private final ConnectionRegistry connections;
     private final BrokerStateCheckpointer checkpoints;
-    private final BrokerConsistencyCheck audit;
+    private final BrokerConsistencyCheck check;
     private final DamagedMessageQuarantine quarantine;
     private final CronScheduler scheduler;
     private final MetricsHistorySampler metrics;
@@ -140,26 +140,26 @@ public final class BrokerCore {
         BrokerRecovery recovery = new BrokerRecovery(state);
         this.journal = opener.open(recovery);
         finishRecovery(recovery);
-        this.log = new IndexedJournal(journal, policies::indexedProperties, loop);
-        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.damage());
+        this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
+        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.corruption());
         ProducerThrottle throttle = new ProducerThrottle(loop, journal, state.memory(), settings, clock);
         MessageRemover removal = new MessageRemover(state.effects(), state.references(), state.memory());
-        DeliveryStatistics traffic = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
+        DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
-                journal, state.destinations(), state.publisher(), removal, throttle, traffic, reader);
+                journal, state.destinations(), state.router(), removal, throttle, statistics, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
-        RedeliveryHandler returns = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
+        RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
         this.deliveries =
-                new DeliveryScheduler(log, clock, policies, removal, expiry, returns, traffic, reader, state.origins());
-        BacklogIndexRegistry backlogs = state.destinations().targets().backlogs();
+                new DeliveryScheduler(indexedJournal, clock, policies, removal, expiry, redelivery, statistics, reader, state.origins());
+        BacklogIndexRegistry backlogs = state.destinations().sendDestinations().backlogs();
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
         BacklogIndexUpdater backlogIndexer =
-                new BacklogIndexUpdater(backlogs, deliveries, state.publisher(), state.effects(), clock);
+                new BacklogIndexUpdater(backlogs, deliveries, state.router(), state.effects(), clock);
         MessageDeadlineTimer dueMessages =
-                new MessageDeadlineTimer(deadlines, expiry, returns, deadLetters, loop, clock);
+                new MessageDeadlineTimer(deadlines, expiry, redelivery, deadLetters, loop, clock);
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
-        this.confirmations = new ResponsesAwaitingDurability(deliveries.stages());
+        this.awaitingDurability = new ResponsesAwaitingDurability(deliveries.stages());
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
         this.largeCommitter = largeCommitter(reader);
         this.catchUp = catchUp(throttle);
@@ -175,12 +175,12 @@ public final class BrokerCore {
 
         this.checkpoints = new BrokerStateCheckpointer(journal, state, recorded, recovery);
         this.quarantine =
-                new DamagedMessageQuarantine(state, log, deliveries, throttle, loop, clock, checkpoints::request);
-        this.audit = new BrokerConsistencyCheck(state, journal, recovery.unknownQueues());
+                new DamagedMessageQuarantine(state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
+        this.check = new BrokerConsistencyCheck(state, journal, recovery.unknownQueues());
         this.dutyCycle = new DutyCycle(
                 loop,
                 state,
-                confirmations,
+                awaitingDurability,
                 deliveries,
                 flow,
                 journal,
@@ -203,14 +203,14 @@ public final class BrokerCore {
         return new SubscriptionCatchUpCoordinator(
                 loop,
                 state.destinations(),
-                state.publisher(),
+                state.router(),
                 state.history(),
                 state.effects(),
-                state.producers(),
+                state.duplicateDetector(),
                 state.ages(),
                 deliveries,
                 throttle,
-                log,
+                indexedJournal,
                 clock,
                 settings.isDurable());
     }
@@ -225,23 +225,23 @@ public final class BrokerCore {
         DestinationPolicyResolver policies = state.destinations().policies();
         DestinationRetention retention = new DestinationRetention(
                 state.destinations(),
-                state.publisher(),
+                state.router(),
                 state.numbers(),
                 state.ages(),
                 state.history(),
                 state.effects(),
-                log,
+                indexedJournal,
                 loop,
                 clock);
-        JournalRetention retained = new JournalRetention(journal, policies, clock);
-        retained.keepFor(log.pins()::oldest, state, retention);
-        JournalCompactor compactor = new JournalCompactor(journal, state, recorded, retained, loop::nanoTime);
-        return new JournalMaintenance(settings, loop, log, retention, compactor, checkpoints, gracePeriod);
+        JournalRetention journalRetention = new JournalRetention(journal, policies, clock);
+        journalRetention.keepFor(indexedJournal.pins()::oldest, state, retention);
+        JournalCompactor compactor = new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime);
+        return new JournalMaintenance(settings, loop, indexedJournal, retention, compactor, checkpoints, gracePeriod);
     }
 
     /** Builds the handlers for all client and administrator requests. */
     private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
-        ResponseSender responses = new ResponseSender(frames, confirmations, state.effects());
+        ResponseSender responses = new ResponseSender(frames, awaitingDurability, state.effects());
 
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
@@ -264,7 +264,7 @@ public final class BrokerCore {
                 connections,
                 policies,
                 scheduler,
-                log,
+                indexedJournal,
                 catchUp,
                 leadership,
                 settings,
@@ -275,12 +275,12 @@ public final class BrokerCore {
                 new DestinationAdminHandler(state.destinations(), access, deleter),
                 bulkOperations,
                 new SubscriptionAdminHandler(state.destinations(), catchUp, bulkOperations, deleter),
-                new ReplayRequestHandler(state, flow.throttle(), loop, log, isDurable, clock),
-                new SubscriptionSeekHandler(state, catchUp, log, isDurable, loop),
+                new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
+                new SubscriptionSeekHandler(state, catchUp, indexedJournal, isDurable, loop),
                 new ScheduleRequestHandler(state, scheduler),
                 reports.with("metricsHistory", new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(log, isDurable, loop, clock));
+                new BackupRequestHandler(indexedJournal, isDurable, loop, clock));
     }
 
     private TransactionStatusCheckSender transactionChecks() {
@@ -290,8 +290,8 @@ public final class BrokerCore {
                 clock,
                 state.branches(),
                 state.destinations(),
-                state.publisher(),
-                state.producers(),
+                state.router(),
+                state.duplicateDetector(),
                 state.effects());
     }
 
@@ -301,14 +301,14 @@ public final class BrokerCore {
                 flow,
                 clock,
                 state.schedules(),
-                state.producers(),
+                state.duplicateDetector(),
                 state.destinations(),
-                state.publisher(),
+                state.router(),
                 state.effects());
     }
 
     private XaBranchAssociations branchAssociations() {
-        XaReplayWindows windows = new XaReplayWindows(state.producers(), state.effects());
+        XaReplayWindows windows = new XaReplayWindows(state.duplicateDetector(), state.effects());
         return new XaBranchAssociations(
                 settings,
                 state.effects(),
@@ -321,16 +321,16 @@ public final class BrokerCore {
 
     private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
         return new LargeTransactionCommitter(
-                state.large(), state.publisher(), reader, state.effects(), state.references());
+                state.large(), state.router(), reader, state.effects(), state.references());
     }
 
     private XaBranchCompleter branchCompleter() {
         XaBranchDeadLetterSender deadLetters = new XaBranchDeadLetterSender(
-                state.destinations(), state.publisher(), deliveries.reader(), state.damage());
+                state.destinations(), state.router(), deliveries.reader(), state.corruption());
         return new XaBranchCompleter(
                 branches,
                 state.effects(),
-                state.publisher(),
+                state.router(),
                 largeCommitter,
                 deadLetters,
                 flow.throttle(),
@@ -340,9 +340,9 @@ public final class BrokerCore {
 
     private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
         Supplier<TransactionSendBuffer> transactions = () -> new TransactionSendBuffer(
-                settings, state.memory(), state.publisher(), state.large(), largeCommitter, throttle);
+                settings, state.memory(), state.router(), state.large(), largeCommitter, throttle);
         BrokerSessionFactory sessions =
-                new BrokerSessionFactory(state, flow, deliveries, branches, transactions, confirmations, frames);
+                new BrokerSessionFactory(state, flow, deliveries, branches, transactions, awaitingDurability, frames);
         return new ConnectionRegistry(
                 settings,
                 access,
@@ -364,7 +364,7 @@ public final class BrokerCore {
                 clock,
                 frames,
                 state.effects(),
-                state.destinations().targets(),
+                state.destinations().sendDestinations(),
                 deliveries.statistics(),
                 flow.throttle().heap(),
                 connections,
@@ -380,13 +380,13 @@ public final class BrokerCore {
 
     /** Stores the log's search indexes in the given directory. Must be called before {@link #start}. */
     public void openIndexes(Path journalDirectory) {
-        log.open(journalDirectory);
+        indexedJournal.open(journalDirectory);
     }
 
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void startScrubber(long bytesPerSecond) {
         if (bytesPerSecond > 0 && settings.isDurable()) {
-            new JournalCorruptionScanner(journal, state.damage(), loop, clock, bytesPerSecond).begin();
+            new JournalCorruptionScanner(journal, state.corruption(), loop, clock, bytesPerSecond).begin();
         }
     }
 
@@ -455,12 +455,12 @@ public final class BrokerCore {
     }
 
     private void activateFormat() {
-        state.effects().format().activate(commonVersion.getAsInt(), state.effects());
+        state.effects().versions().activate(commonVersion.getAsInt(), state.effects());
     }
 
     /** Accepts a socket and returns the handler for its frames. */
-    public ClientSocketHandler accept(ClientSocket peer) {
-        return acceptor.accept(peer);
+    public ClientSocketHandler accept(ClientSocket socket) {
+        return acceptor.accept(socket);
     }
 
     /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */
@@ -498,13 +498,13 @@ public final class BrokerCore {
      * the state is consistent. Takes time in proportion to the number of messages.
      */
     public List<String> audit() {
-        return audit.run(connections::audit);
+        return check.run(connections::audit);
     }
 
     /** Disconnects all clients and, on a graceful shutdown, writes a checkpoint. */
     public void stop(ErrorCode code, String reason) {
         connections.closeAll(code, reason);
-        log.close();
+        indexedJournal.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
         if (isOrderly && settings.isDurable()) {
             checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));

@@ -39,8 +39,8 @@ final class DutyCycle {
     private final MessageNumberSequence numbers;
     private final MessageAges ages;
     private final LongSupplier nanoTime;
-    private final DuplicateSendDetector producers;
-    private final ResponsesAwaitingDurability confirmations;
+    private final DuplicateSendDetector duplicateDetector;
+    private final ResponsesAwaitingDurability awaitingDurability;
     private final DeliveryScheduler deliveries;
     private final FlowControl flow;
     private final BacklogIndexUpdater backlogIndexer;
@@ -54,7 +54,7 @@ final class DutyCycle {
     DutyCycle(
             BrokerEventLoop loop,
             BrokerState state,
-            ResponsesAwaitingDurability confirmations,
+            ResponsesAwaitingDurability awaitingDurability,
             DeliveryScheduler deliveries,
             FlowControl flow,
             Journal journal,
@@ -68,8 +68,8 @@ final class DutyCycle {
         this.numbers = state.numbers();
         this.ages = state.ages();
         this.nanoTime = loop::nanoTime;
-        this.producers = state.producers();
-        this.confirmations = confirmations;
+        this.duplicateDetector = state.duplicateDetector();
+        this.awaitingDurability = awaitingDurability;
         this.deliveries = deliveries;
         this.flow = flow;
         this.backlogIndexer = backlogIndexer;
@@ -77,7 +77,7 @@ final class DutyCycle {
         this.overflow = overflow;
         this.sparseChunks = state.destinations().sparseChunks();
         this.maintenance = maintenance;
-        this.groupCommit = new GroupCommitDelay(confirmations, loop);
+        this.groupCommit = new GroupCommitDelay(awaitingDurability, loop);
     }
 
     void run() {
@@ -90,18 +90,18 @@ final class DutyCycle {
         // queue at once.
         backlogIndexer.run();
         dueMessages.release();
-        long waitingCount = confirmations.count();
+        long waitingCount = awaitingDurability.count();
         // Confirm before dispatching: deliveries keep the event loop busy, and often the sender's socket too.
         confirm();
         if (deliveries.hasManyScheduled()) {
             loop.flush();
         }
-        if (confirmations.count() > FEW_WAITING) {
+        if (awaitingDurability.count() > FEW_WAITING) {
             // Let the disk work during the dispatch.
             journal.flush(effects.takeRequiredLevel());
         }
         long deliveredBefore = deliveries.deliveredCount();
-        boolean hasEarlyResponse = confirmations.takeEarlyResponse();
+        boolean hasEarlyResponse = awaitingDurability.takeEarlyResponse();
         backlogIndexer.run();
         boolean isBusy = deliveries.dispatch()
                 || hasEarlyResponse
@@ -128,14 +128,14 @@ final class DutyCycle {
     }
 
     private void confirm() {
-        if (confirmations.release(journal.durablePosition())) {
+        if (awaitingDurability.release(journal.durablePosition())) {
             groupCommit.onResponded();
         }
     }
 
     /** Whether the flush may be delayed, so that the pending effects share an fsync with later ones. */
     private boolean mayDelayFlush(boolean isBusy) {
-        if (effects.areAllDeferrable() && confirmations.count() == 0) {
+        if (effects.areAllDeferrable() && awaitingDurability.count() == 0) {
             if (!isWriteScheduled) {
                 isWriteScheduled = true;
                 loop.schedule(LAZY_FLUSH_DELAY_MS, this::flushLazyEffects);
@@ -157,7 +157,7 @@ final class DutyCycle {
 
     /** Expires the sequences of producers whose clients were lost too long ago to resume. */
     private void forgetProducers() {
-        if (!producers.forgetAbandoned(loop.nanoTime(), effects, FORGET_LIMIT)) {
+        if (!duplicateDetector.forgetAbandoned(loop.nanoTime(), effects, FORGET_LIMIT)) {
             loop.requestCycle();
         }
     }

@@ -17,6 +17,6 @@ record HeapUsageCounter(BrokerState state, ConnectionRegistry connections) imple
         state.large().count(tally);
         state.branches().count(tally);
         state.schedules().all().forEach(schedule -> tally.add(schedule.heapBytes()));
-        tally.addClient(state.producers().heapBytes());
+        tally.addClient(state.duplicateDetector().heapBytes());
     }
 }

@@ -13,7 +13,7 @@ final class JournalMaintenance {
 
     private final BrokerCoreSettings settings;
     private final BrokerEventLoop loop;
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final DestinationRetention retention;
     private final JournalCompactor compactor;
     private final BrokerStateCheckpointer checkpoints;
@@ -23,14 +23,14 @@ final class JournalMaintenance {
     JournalMaintenance(
             BrokerCoreSettings settings,
             BrokerEventLoop loop,
-            IndexedJournal log,
+            IndexedJournal journal,
             DestinationRetention retention,
             JournalCompactor compactor,
             BrokerStateCheckpointer checkpoints,
             ClientResumeGracePeriod gracePeriod) {
         this.settings = settings;
         this.loop = loop;
-        this.log = log;
+        this.journal = journal;
         this.retention = retention;
         this.compactor = compactor;
         this.checkpoints = checkpoints;
@@ -41,7 +41,7 @@ final class JournalMaintenance {
         if (!settings.isDurable() || gracePeriod.isActive()) {
             return;
         }
-        log.endCycle();
+        journal.endCycle();
         boolean isRetentionDue = retention.step();
         boolean isReclaimDue = compactor.step();
         boolean isCheckpointDue = checkpoints.step();

@@ -38,10 +38,10 @@ public final class DestinationHeapEstimator {
     private static void countSubscriptions(Topic topic, Tally tally) {
         for (MessageQueue subscription : topic.ownSubscriptions()) {
             QueueName name = subscription.fullName();
-            SubscriptionFilter admission = topic.admissions().getOrDefault(subscription, SubscriptionFilter.ALL);
+            SubscriptionFilter filter = topic.admissions().getOrDefault(subscription, SubscriptionFilter.ALL);
             long bytes = ObjectSizeEstimates.ofDestination(name.subscription())
                     + ObjectSizeEstimates.ofName(name.clientId())
-                    + ObjectSizeEstimates.ofSelector(SelectorTextParser.text(admission.selector()));
+                    + ObjectSizeEstimates.ofSelector(SelectorTextParser.text(filter.selector()));
             if (subscription.isDurable()) {
                 tally.add(bytes);
             } else {

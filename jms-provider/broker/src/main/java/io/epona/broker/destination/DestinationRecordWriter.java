@@ -53,42 +53,42 @@ final class DestinationRecordWriter implements JournaledState {
         recordedAt.remove(number);
     }
 
-    void record(MessageQueue queue, JournalEffectWriter to) {
-        to.destinationCreated(queue.number(), true, queue.name());
-        recordedAt.put(queue.number(), to.lastPosition());
-        writeProperties(queue.number(), queue.name(), false, to);
+    void record(MessageQueue queue, JournalEffectWriter effects) {
+        effects.destinationCreated(queue.number(), true, queue.name());
+        recordedAt.put(queue.number(), effects.lastPosition());
+        writeProperties(queue.number(), queue.name(), false, effects);
     }
 
-    void record(Topic topic, JournalEffectWriter to) {
-        to.destinationCreated(topic.number(), false, topic.name());
-        recordedAt.put(topic.number(), to.lastPosition());
-        writeProperties(topic.number(), topic.name(), true, to);
+    void record(Topic topic, JournalEffectWriter effects) {
+        effects.destinationCreated(topic.number(), false, topic.name());
+        recordedAt.put(topic.number(), effects.lastPosition());
+        writeProperties(topic.number(), topic.name(), true, effects);
     }
 
-    void record(DurableSubscription subscription, JournalEffectWriter to) {
-        write(subscription, to);
-        recordedAt.put(subscription.queue().number(), to.lastPosition());
+    void record(DurableSubscription subscription, JournalEffectWriter effects) {
+        write(subscription, effects);
+        recordedAt.put(subscription.queue().number(), effects.lastPosition());
     }
 
     /** Properties are written after their destination's creation record, which recovery must read first. */
-    private void writeProperties(int number, String name, boolean isTopic, JournalEffectWriter to) {
+    private void writeProperties(int number, String name, boolean isTopic, JournalEffectWriter effects) {
         DestinationProperties properties = policies.properties(name, isTopic);
         if (!properties.isEmpty()) {
-            to.propertiesSet(number, properties.values());
+            effects.propertiesSet(number, properties.values());
         }
     }
 
-    private static void write(DurableSubscription subscription, JournalEffectWriter to) {
+    private static void write(DurableSubscription subscription, JournalEffectWriter effects) {
         SubscriptionKey key = subscription.key();
-        SubscriptionDefinition terms = subscription.terms();
-        to.subscriptionCreated(new JournalEffectWriter.SubscriptionFields(
+        SubscriptionDefinition definition = subscription.definition();
+        effects.subscriptionCreated(new JournalEffectWriter.SubscriptionFields(
                 subscription.queue().number(),
-                terms.topic().number(),
-                terms.isShared(),
-                terms.isNoLocal(),
+                definition.topic().number(),
+                definition.isShared(),
+                definition.isNoLocal(),
                 key.clientId(),
                 key.name(),
-                SelectorTextParser.text(terms.selector())));
+                SelectorTextParser.text(definition.selector())));
     }
 
     /** The records of all queues, topics and subscriptions. A topic precedes its subscriptions. */
@@ -96,22 +96,22 @@ final class DestinationRecordWriter implements JournaledState {
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         queues.values()
-                .forEach(queue -> statements.add(to -> {
-                    to.destinationCreated(queue.number(), true, queue.name());
-                    writeProperties(queue.number(), queue.name(), false, to);
+                .forEach(queue -> statements.add(effects -> {
+                    effects.destinationCreated(queue.number(), true, queue.name());
+                    writeProperties(queue.number(), queue.name(), false, effects);
                 }));
         topics.all()
-                .forEach(topic -> statements.add(to -> {
-                    to.destinationCreated(topic.number(), false, topic.name());
-                    writeProperties(topic.number(), topic.name(), true, to);
+                .forEach(topic -> statements.add(effects -> {
+                    effects.destinationCreated(topic.number(), false, topic.name());
+                    writeProperties(topic.number(), topic.name(), true, effects);
                 }));
-        subscriptions.values().forEach(subscription -> statements.add(to -> write(subscription, to)));
+        subscriptions.values().forEach(subscription -> statements.add(effects -> write(subscription, effects)));
         return statements;
     }
 
     /** Subscriptions are written after their topics, which recovery from this position must read first. */
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter to, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         if (position != rewriteBefore) {
             // Build the list once: there may be very many destinations, and each step would scan nearly all.
             rewriteBefore = position;
@@ -119,7 +119,7 @@ final class DestinationRecordWriter implements JournaledState {
             listRewrites(position);
         }
         for (int i = 0; i < limit && !rewrites.isEmpty(); i++) {
-            rewrites.poll().accept(to);
+            rewrites.poll().accept(effects);
         }
         return rewrites.isEmpty();
     }
@@ -135,14 +135,14 @@ final class DestinationRecordWriter implements JournaledState {
         recordedAt.forEachLong((number, recordedPosition) -> {
             MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
             if (queue != null && !queue.fullName().isTopic()) {
-                scheduleRewrite(queue.number(), to -> record(queue, to));
+                scheduleRewrite(queue.number(), effects -> record(queue, effects));
             }
         });
         topics.all().stream()
                 .filter(topic -> recordedAt.get(topic.number()) < position)
-                .forEach(topic -> scheduleRewrite(topic.number(), to -> record(topic, to)));
+                .forEach(topic -> scheduleRewrite(topic.number(), effects -> record(topic, effects)));
         // List the subscriptions only after the topics are written: there may be new ones by then.
-        rewrites.add(to -> listSubscriptions(position));
+        rewrites.add(effects -> listSubscriptions(position));
     }
 
     private void listSubscriptions(long position) {
@@ -150,16 +150,16 @@ final class DestinationRecordWriter implements JournaledState {
             int number = subscription.queue().number();
             long from = Math.max(position, recordedAt.get(subscription.topic().number()));
             if (recordedAt.get(number) < from) {
-                scheduleRewrite(number, to -> record(subscription, to));
+                scheduleRewrite(number, effects -> record(subscription, effects));
             }
         }
     }
 
     /** A record is not rewritten if its destination or subscription is deleted in the meantime. */
     private void scheduleRewrite(int number, Consumer<JournalEffectWriter> statement) {
-        rewrites.add(to -> {
+        rewrites.add(effects -> {
             if (recordedAt.containsKey(number)) {
-                statement.accept(to);
+                statement.accept(effects);
             }
         });
     }

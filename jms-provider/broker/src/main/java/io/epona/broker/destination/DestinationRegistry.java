@@ -36,7 +36,7 @@ public final class DestinationRegistry {
     private final DeadlineHeap<QueueEntryChunk> deadlines;
     private final SparseChunkCompactor sparseChunks;
     private final DestinationPolicyResolver policies;
-    private final SendDestinationRegistry targets;
+    private final SendDestinationRegistry sendDestinations;
     private final boolean isAutoCreated;
     private final Map<String, MessageQueue> queues = new HashMap<>();
     private final TopicRegistry topics = new TopicRegistry();
@@ -56,7 +56,7 @@ public final class DestinationRegistry {
             DeadlineHeap<QueueEntryChunk> deadlines,
             SparseChunkCompactor sparseChunks,
             DestinationPolicyResolver policies,
-            SendDestinationRegistry targets,
+            SendDestinationRegistry sendDestinations,
             boolean isAutoCreated) {
         this.effects = effects;
         this.isAutoCreated = isAutoCreated;
@@ -64,13 +64,13 @@ public final class DestinationRegistry {
         this.deadlines = deadlines;
         this.sparseChunks = sparseChunks;
         this.policies = policies;
-        this.targets = targets;
+        this.sendDestinations = sendDestinations;
         this.records = new DestinationRecordWriter(policies, queues, queuesByNumber, topics, subscriptions);
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
         MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines, sparseChunks);
-        targets.backlogs().index(queue);
+        sendDestinations.backlogs().index(queue);
         return queue;
     }
 
@@ -87,25 +87,25 @@ public final class DestinationRegistry {
         return sparseChunks;
     }
 
-    public SendDestinationRegistry targets() {
-        return targets;
+    public SendDestinationRegistry sendDestinations() {
+        return sendDestinations;
     }
 
     public TemporaryDestinations temporaries() {
         return temporaries;
     }
 
-    public MessageQueue queue(String name, DestinationAuthorizer requester) throws RequestRejectedException {
+    public MessageQueue queue(String name, DestinationAuthorizer authorizer) throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, true).queue();
         }
         if (!queues.containsKey(name)) {
-            checkCreation(name, true, requester);
+            checkCreation(name, true, authorizer);
         }
         return createQueue(name);
     }
 
-    public Topic topic(String name, DestinationAuthorizer requester) throws RequestRejectedException {
+    public Topic topic(String name, DestinationAuthorizer authorizer) throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, false).topic();
         }
@@ -114,7 +114,7 @@ public final class DestinationRegistry {
             // A wildcard only matches existing topics, so subscribing to it needs no creation check.
             DestinationNameValidator.check(name);
             if (!NamePattern.isPattern(name)) {
-                checkCreation(name, false, requester);
+                checkCreation(name, false, authorizer);
             }
             topic = createTopic(name);
         }
@@ -149,7 +149,7 @@ public final class DestinationRegistry {
         return queue;
     }
 
-    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer requester)
+    private void checkCreation(String name, boolean isQueue, DestinationAuthorizer authorizer)
             throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (!isAutoCreated) {
@@ -159,23 +159,23 @@ public final class DestinationRegistry {
                     "no such " + kind + ", and auto-creation is disabled: " + kind + "=" + name
                             + " setting=destinations.autoCreate");
         }
-        requester.checkCreation(name, isQueue);
+        authorizer.checkCreation(name, isQueue);
     }
 
-    public SendDestination target(String name, boolean isQueue, DestinationAuthorizer requester)
+    public SendDestination target(String name, boolean isQueue, DestinationAuthorizer authorizer)
             throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
-            return temporaries.require(name, isQueue).target();
+            return temporaries.require(name, isQueue).sendDestination();
         }
-        SendDestination target = targets.find(name, isQueue);
-        if (target == null) {
+        SendDestination destination = sendDestinations.find(name, isQueue);
+        if (destination == null) {
             if (!isQueue && NamePattern.isPattern(name)) {
                 throw new RequestRejectedException(
                         ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + name);
             }
-            target = isQueue ? targets.of(queue(name, requester)) : targets.of(topic(name, requester));
+            destination = isQueue ? sendDestinations.of(queue(name, authorizer)) : sendDestinations.of(topic(name, authorizer));
         }
-        return target;
+        return destination;
     }
 
     /** The queue of this name, or the subscriptions to the topic of this name; empty if it does not exist. */
@@ -209,8 +209,8 @@ public final class DestinationRegistry {
             return known;
         }
         List<String> clientIds = subscriptions.values().stream()
-                .filter(each -> each.key().name().equals(key.name()) && isVisible.test(each.topic()))
-                .map(each -> '"' + each.key().clientId() + '"')
+                .filter(durableSubscription -> durableSubscription.key().name().equals(key.name()) && isVisible.test(durableSubscription.topic()))
+                .map(durableSubscription -> '"' + durableSubscription.key().clientId() + '"')
                 .limit(SUGGESTED_CLIENT_IDS)
                 .toList();
         throw new RequestRejectedException(
@@ -221,11 +221,11 @@ public final class DestinationRegistry {
                                 + " clientIds=" + clientIds);
     }
 
-    public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition terms)
+    public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition definition)
             throws RequestRejectedException {
         DestinationNameValidator.check(key.name());
-        topics.checkRoom(terms.topic());
-        DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, terms, 0);
+        topics.checkRoom(definition.topic());
+        DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, definition, 0);
         records.record(subscription, effects);
         return subscription;
     }
@@ -236,7 +236,7 @@ public final class DestinationRegistry {
 
     public void setProperties(MessageQueue queue, DestinationProperties properties) {
         policies.set(queue.name(), false, properties);
-        targets.applyPolicies(targets.of(queue));
+        sendDestinations.applyPolicies(sendDestinations.of(queue));
         onWork.accept(queue);
         effects.propertiesSet(queue.number(), properties.values());
     }
@@ -244,7 +244,7 @@ public final class DestinationRegistry {
     public void setProperties(Topic topic, DestinationProperties properties) {
         policies.set(topic.name(), true, properties);
         if (!topic.isPattern()) {
-            targets.applyPolicies(targets.of(topic));
+            sendDestinations.applyPolicies(sendDestinations.of(topic));
         }
         topic.ownSubscriptions().forEach(onWork);
         effects.propertiesSet(topic.number(), properties.values());
@@ -316,16 +316,16 @@ public final class DestinationRegistry {
     }
 
     public DurableSubscription restoreSubscription(
-            int number, SubscriptionKey key, SubscriptionDefinition terms, long position) {
+            int number, SubscriptionKey key, SubscriptionDefinition definition, long position) {
         registerNumber(number, position);
         DurableSubscription known = subscriptions.get(key);
         if (known != null && known.queue().number() == number) {
             return known;
         }
-        QueueName name = QueueName.ofSubscription(terms.topic().name(), key.clientId(), key.name());
+        QueueName name = QueueName.ofSubscription(definition.topic().name(), key.clientId(), key.name());
         MessageQueue queue = newQueue(number, name);
-        DurableSubscription subscription = new DurableSubscription(key, terms, queue);
-        terms.topic().add(queue, subscription.admission());
+        DurableSubscription subscription = new DurableSubscription(key, definition, queue);
+        definition.topic().add(queue, subscription.filter());
         subscriptions.put(key, subscription);
         queuesByNumber.put(number, queue);
         return subscription;
@@ -361,7 +361,7 @@ public final class DestinationRegistry {
         if (queues.remove(queue.name(), queue)) {
             policies.set(queue.name(), false, DestinationProperties.NONE);
         }
-        targets.remove(queue.name(), true);
+        sendDestinations.remove(queue.name(), true);
         queuesByNumber.remove(queue.number());
         records.forget(queue.number());
         queue.retire();
@@ -370,7 +370,7 @@ public final class DestinationRegistry {
     private void forgetTopic(Topic topic) {
         topics.remove(topic);
         policies.set(topic.name(), true, DestinationProperties.NONE);
-        targets.remove(topic.name(), false);
+        sendDestinations.remove(topic.name(), false);
         topicsByNumber.remove(topic.number());
         records.forget(topic.number());
     }

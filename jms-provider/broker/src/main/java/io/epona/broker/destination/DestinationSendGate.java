@@ -20,8 +20,8 @@ public final class DestinationSendGate {
 
     private static final long NEAR_BYTES = 4 * 1024 * 1024;
 
-    private final SendDestinationRegistry targets;
-    private final SendDestination target;
+    private final SendDestinationRegistry sendDestinations;
+    private final SendDestination destination;
     private final DestinationLimits limits;
     private final DestinationProperties properties;
 
@@ -36,12 +36,12 @@ public final class DestinationSendGate {
     private boolean isRetired;
 
     DestinationSendGate(
-            SendDestinationRegistry targets,
-            SendDestination target,
+            SendDestinationRegistry sendDestinations,
+            SendDestination destination,
             DestinationLimits limits,
             DestinationProperties properties) {
-        this.targets = targets;
-        this.target = target;
+        this.sendDestinations = sendDestinations;
+        this.destination = destination;
         this.limits = limits;
         this.properties = properties;
         this.maxMessages = limits.maxMessages();
@@ -55,11 +55,11 @@ public final class DestinationSendGate {
      */
     public static DestinationSendGate firstClosed(
             Iterable<SendDestination> targets, Predicate<MessageQueue> isConsumed) {
-        for (SendDestination target : targets) {
-            DestinationSendGate gate = target.sendGate();
+        for (SendDestination destination : targets) {
+            DestinationSendGate gate = destination.sendGate();
             if (gate != null
                     && !gate.isOpen()
-                    && (gate.isPaused() || target.queues().stream().noneMatch(isConsumed))) {
+                    && (gate.isPaused() || destination.queues().stream().noneMatch(isConsumed))) {
                 return gate;
             }
         }
@@ -98,7 +98,7 @@ public final class DestinationSendGate {
     private void moveLimitsToBacklog(long messageCeiling, long byteCeiling) {
         maxMessages = limits.maxMessages();
         maxBytes = limits.maxBytes();
-        for (MessageQueue queue : target.queues()) {
+        for (MessageQueue queue : destination.queues()) {
             maxMessages = Math.max(maxMessages, Math.min(messageCeiling, messageCount(queue)));
             maxBytes = Math.max(maxBytes, Math.min(byteCeiling, byteCount(queue)));
         }
@@ -129,7 +129,7 @@ public final class DestinationSendGate {
     }
 
     private MessageQueue firstAt(long messages, long bytes) {
-        List<MessageQueue> queues = target.queues();
+        List<MessageQueue> queues = destination.queues();
         for (int i = 0; i < queues.size() && limits.isAny() && !limits.isForOldest(); i++) {
             if (limitOf(queues.get(i), messages, bytes) != null) {
                 return queues.get(i);
@@ -153,26 +153,26 @@ public final class DestinationSendGate {
     /** A queue without an index has messages of this destination only. */
     private long messageCount(MessageQueue queue) {
         BacklogIndex index = BacklogIndex.of(queue);
-        return index == null ? queue.messageCount() : index.messageCount(target.nameText());
+        return index == null ? queue.messageCount() : index.messageCount(destination.nameText());
     }
 
     private long byteCount(MessageQueue queue) {
         BacklogIndex index = BacklogIndex.of(queue);
-        return index == null ? queue.byteCount() : index.byteCount(target.nameText());
+        return index == null ? queue.byteCount() : index.byteCount(destination.nameText());
     }
 
     private boolean isTooOld(MessageQueue queue) {
         BacklogIndex index = BacklogIndex.of(queue);
-        DestinationBacklog backlog = index == null ? null : index.backlog(target.nameText());
+        DestinationBacklog backlog = index == null ? null : index.backlog(destination.nameText());
         return index != null && index.isRebuilding()
                 || isAgeUnknown(queue)
-                || backlog != null && backlog.findOldest() && backlog.isOldestTooOld(targets.nowMs());
+                || backlog != null && backlog.findOldest() && backlog.isOldestTooOld(sendDestinations.nowMs());
     }
 
     /** After a stall or a clock jump, a delayed message can be too old before it is released. */
     private boolean isAgeUnknown(MessageQueue queue) {
         return limits.maxAgeMs() > 0
-                && QueueEntryDeadlines.isReleasePending(queue, targets.nowMs() - limits.maxAgeMs());
+                && QueueEntryDeadlines.isReleasePending(queue, sendDestinations.nowMs() - limits.maxAgeMs());
     }
 
     /** Whether producers should send synchronously, because the next message may be blocked or rejected. */
@@ -180,7 +180,7 @@ public final class DestinationSendGate {
         if (isPaused()) {
             return true;
         }
-        List<MessageQueue> queues = target.queues();
+        List<MessageQueue> queues = destination.queues();
         for (int i = 0; i < queues.size() && !limits.isForOldest(); i++) {
             if (limitOf(queues.get(i), limits.maxMessages() - NEAR_MESSAGES, limits.maxBytes() - NEAR_BYTES) != null) {
                 return true;
@@ -192,15 +192,15 @@ public final class DestinationSendGate {
     /** Describes why the gate is closed, and the remedy. */
     public String describe() {
         if (isPaused()) {
-            return "senders are paused: destination=" + target.uri() + " reason=\"" + properties.pauseReason()
-                    + "\" remedy=\"epona destinations resume " + target.uri() + "\"";
+            return "senders are paused: destination=" + destination.uri() + " reason=\"" + properties.pauseReason()
+                    + "\" remedy=\"epona destinations resume " + destination.uri() + "\"";
         }
         MessageQueue full = fullQueue();
         String reached = full == null
                 ? ""
                 : " " + limitOf(full, limits.maxMessages(), limits.maxBytes()) + " messages=" + messageCount(full)
                         + " bytes=" + byteCount(full);
-        return "destination is full: destination=" + target.uri() + reached;
+        return "destination is full: destination=" + destination.uri() + reached;
     }
 
     /** Opens the gate for good, because it was replaced or the destination was deleted. */

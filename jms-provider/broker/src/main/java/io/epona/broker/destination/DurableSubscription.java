@@ -3,15 +3,15 @@ package io.epona.broker.destination;
 import io.epona.broker.message.queue.MessageQueue;
 
 /** A durable topic subscription: its identity, its definition, and the queue of its messages. */
-public record DurableSubscription(SubscriptionKey key, SubscriptionDefinition terms, MessageQueue queue) {
+public record DurableSubscription(SubscriptionKey key, SubscriptionDefinition definition, MessageQueue queue) {
     public Topic topic() {
-        return terms.topic();
+        return definition.topic();
     }
 
     /** The subscription outlives connections, so {@code noLocal} excludes all connections with its client id. */
-    SubscriptionFilter admission() {
+    SubscriptionFilter filter() {
         return new SubscriptionFilter(
-                terms.selector(),
-                terms.isNoLocal() ? sender -> sender.clientId().equals(key.clientId()) : null);
+                definition.selector(),
+                definition.isNoLocal() ? sender -> sender.clientId().equals(key.clientId()) : null);
     }
 }

@@ -8,21 +8,21 @@ public final class OwnedTemporaryDestination {
     private final String name;
     private final MessageQueue queue;
     private final Topic topic;
-    private final SendDestination target;
+    private final SendDestination sendDestination;
     private SendingConnectionIdentity owner;
 
     OwnedTemporaryDestination(MessageQueue queue) {
         this.name = queue.name();
         this.queue = queue;
         this.topic = null;
-        this.target = SendDestination.of(queue);
+        this.sendDestination = SendDestination.of(queue);
     }
 
     OwnedTemporaryDestination(Topic topic) {
         this.name = topic.name();
         this.queue = null;
         this.topic = topic;
-        this.target = SendDestination.of(topic);
+        this.sendDestination = SendDestination.of(topic);
     }
 
     String name() {
@@ -43,8 +43,8 @@ public final class OwnedTemporaryDestination {
         return topic;
     }
 
-    public SendDestination target() {
-        return target;
+    public SendDestination sendDestination() {
+        return sendDestination;
     }
 
     List<MessageQueue> queues() {

@@ -173,8 +173,8 @@ public final class SendDestination {
         }
         scratch.clear();
         for (int i = 0; i < queues.size(); i++) {
-            SubscriptionFilter admission = admissions.get(queues.get(i));
-            if (admission == null || admission.admits(message, sender)) {
+            SubscriptionFilter filter = admissions.get(queues.get(i));
+            if (filter == null || filter.admits(message, sender)) {
                 scratch.add(queues.get(i));
             }
         }

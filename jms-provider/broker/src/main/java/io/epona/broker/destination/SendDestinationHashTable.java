@@ -69,14 +69,14 @@ final class SendDestinationHashTable {
             sum += hashes[expected[i]];
         }
         for (int i = 0; i < expectedCount; i++) {
-            SendDestination target = targets[expected[i]];
-            sum += target == null ? 0 : target.number();
+            SendDestination destination = targets[expected[i]];
+            sum += destination == null ? 0 : destination.number();
         }
         MessageQueue[] queues = new MessageQueue[expectedCount];
         for (int i = 0; i < expectedCount; i++) {
-            SendDestination target = targets[expected[i]];
-            queues[i] = target == null ? null : target.queues().get(0);
-            sum += target == null ? 0 : target.name().length;
+            SendDestination destination = targets[expected[i]];
+            queues[i] = destination == null ? null : destination.queues().get(0);
+            sum += destination == null ? 0 : destination.name().length;
         }
         fetched += sum;
         expectedCount = 0;
@@ -125,15 +125,15 @@ final class SendDestinationHashTable {
     }
 
     /** Adds a target whose name is not in the table. */
-    void add(SendDestination target) {
+    void add(SendDestination destination) {
         if (2 * (count + 1) > targets.length) {
             grow();
         }
-        view.wrap(target.name());
-        int at = slotOf(view, 0, target.name().length);
+        view.wrap(destination.name());
+        int at = slotOf(view, 0, destination.name().length);
         assert hashes[at] == FREE : "duplicate name";
-        hashes[at] = hash(view, 0, target.name().length);
-        targets[at] = target;
+        hashes[at] = hash(view, 0, destination.name().length);
+        targets[at] = destination;
         count++;
     }
 
@@ -149,13 +149,13 @@ final class SendDestinationHashTable {
         }
     }
 
-    private void put(int hash, SendDestination target) {
+    private void put(int hash, SendDestination destination) {
         int at = homeSlot(hash);
         while (hashes[at] != FREE) {
             at = next(at);
         }
         hashes[at] = hash;
-        targets[at] = target;
+        targets[at] = destination;
     }
 
     /** Removes and returns a target, or null if there is none. */
@@ -169,9 +169,9 @@ final class SendDestinationHashTable {
             // Reinsert the following entries, which may have been displaced by the removed one.
             for (int each = next(at); hashes[each] != FREE; each = next(each)) {
                 int hash = hashes[each];
-                SendDestination target = targets[each];
+                SendDestination destination = targets[each];
                 free(each);
-                put(hash, target);
+                put(hash, destination);
             }
         }
         return removed;

@@ -99,10 +99,10 @@ public final class SendDestinationRegistry {
         return policies.limits(topic.name(), true).maxAgeMs() > 0;
     }
 
-    private SendDestination add(SendDestinationHashTable all, SendDestination target) {
-        all.add(target);
-        applyPolicies(target);
-        return target;
+    private SendDestination add(SendDestinationHashTable all, SendDestination destination) {
+        all.add(destination);
+        applyPolicies(destination);
+        return destination;
     }
 
     /** Whether any destination may block or reject sends. */
@@ -111,14 +111,14 @@ public final class SendDestinationRegistry {
     }
 
     /** Applies the destination's current limits, retention and pause state. */
-    void applyPolicies(SendDestination target) {
-        DestinationLimits limits = policies.limits(target.nameText(), !target.isQueue());
-        DestinationProperties properties = policies.properties(target.nameText(), !target.isQueue());
-        target.setRetained(
-                policies.retention(target.nameText(), !target.isQueue()).isAny());
-        DestinationSendGate former = target.sendGate();
+    void applyPolicies(SendDestination destination) {
+        DestinationLimits limits = policies.limits(destination.nameText(), !destination.isQueue());
+        DestinationProperties properties = policies.properties(destination.nameText(), !destination.isQueue());
+        destination.setRetained(
+                policies.retention(destination.nameText(), !destination.isQueue()).isAny());
+        DestinationSendGate former = destination.sendGate();
         boolean isFree = !limits.isAny() && !properties.isPausedForSenders();
-        target.setSendGate(isFree ? null : new DestinationSendGate(this, target, limits, properties));
+        destination.setSendGate(isFree ? null : new DestinationSendGate(this, destination, limits, properties));
         if (former != null) {
             former.retire();
         }
@@ -126,11 +126,11 @@ public final class SendDestinationRegistry {
 
     /** Retires the target of a deleted queue or topic. */
     void remove(String name, boolean isQueue) {
-        SendDestination target = (isQueue ? queues : topics).remove(name.getBytes(StandardCharsets.UTF_8));
-        if (target != null) {
-            target.retire();
-            if (target.sendGate() != null) {
-                target.sendGate().retire();
+        SendDestination destination = (isQueue ? queues : topics).remove(name.getBytes(StandardCharsets.UTF_8));
+        if (destination != null) {
+            destination.retire();
+            if (destination.sendGate() != null) {
+                destination.sendGate().retire();
             }
         }
     }

@@ -68,16 +68,16 @@ public final class Topic {
         matching.remove(other);
     }
 
-    public void add(MessageQueue subscription, SubscriptionFilter admission) {
+    public void add(MessageQueue subscription, SubscriptionFilter filter) {
         own.add(subscription);
-        join(subscription, admission);
-        matching.forEach(topic -> topic.join(subscription, admission));
+        join(subscription, filter);
+        matching.forEach(topic -> topic.join(subscription, filter));
     }
 
-    private void join(MessageQueue subscription, SubscriptionFilter admission) {
+    private void join(MessageQueue subscription, SubscriptionFilter filter) {
         subscriptions.add(subscription);
-        if (!admission.isAll()) {
-            admissions.put(subscription, admission);
+        if (!filter.isAll()) {
+            admissions.put(subscription, filter);
         }
     }
 
@@ -87,10 +87,10 @@ public final class Topic {
      * @return the filter to restore then
      */
     public SubscriptionFilter withhold(MessageQueue subscription) {
-        SubscriptionFilter admission = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
+        SubscriptionFilter filter = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
         admissions.put(subscription, SubscriptionFilter.LATER);
-        withheldCount += admission == SubscriptionFilter.LATER ? 0 : 1;
-        return admission;
+        withheldCount += filter == SubscriptionFilter.LATER ? 0 : 1;
+        return filter;
     }
 
     boolean hasWithheld() {
@@ -102,10 +102,10 @@ public final class Topic {
     }
 
     /** Resumes routing live messages to a subscription. */
-    public void admit(MessageQueue subscription, SubscriptionFilter admission) {
+    public void admit(MessageQueue subscription, SubscriptionFilter filter) {
         removeAdmission(subscription);
-        if (!admission.isAll()) {
-            admissions.put(subscription, admission);
+        if (!filter.isAll()) {
+            admissions.put(subscription, filter);
         }
     }
 

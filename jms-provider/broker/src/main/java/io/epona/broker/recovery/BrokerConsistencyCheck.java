@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 /** Feeds everything in the broker's state that holds references into a {@link ReferenceCountCheck}. */
 public final class BrokerConsistencyCheck {
     private final BrokerState state;
-    private final SegmentReferences journal;
+    private final SegmentReferences references;
     private final List<MessageQueue> unknownQueues;
 
     /** @param unknownQueues the queues for which recovery found messages but no creation record */
-    public BrokerConsistencyCheck(BrokerState state, SegmentReferences journal, List<MessageQueue> unknownQueues) {
+    public BrokerConsistencyCheck(BrokerState state, SegmentReferences references, List<MessageQueue> unknownQueues) {
         this.state = state;
-        this.journal = journal;
+        this.references = references;
         this.unknownQueues = unknownQueues;
     }
 
@@ -27,30 +27,30 @@ public final class BrokerConsistencyCheck {
      * @param clients adds the references that connections hold
      */
     public List<String> run(Consumer<ReferenceCountCheck> clients) {
-        ReferenceCountCheck audit = new ReferenceCountCheck(journal, state.memory());
+        ReferenceCountCheck check = new ReferenceCountCheck(references, state.memory());
         try {
-            addDestinations(audit);
-            state.branches().audit(audit);
-            clients.accept(audit);
+            addDestinations(check);
+            state.branches().audit(check);
+            clients.accept(check);
         } catch (IllegalStateException e) {
             // A stale handle throws when it is resolved, and the counts would be incomplete.
             return List.of(e.getMessage());
         }
-        state.large().audit(audit);
-        return audit.finish();
+        state.large().audit(check);
+        return check.finish();
     }
 
-    private void addDestinations(ReferenceCountCheck audit) {
+    private void addDestinations(ReferenceCountCheck check) {
         DestinationRegistry destinations = state.destinations();
-        destinations.durableQueues().forEach(audit::addQueue);
-        destinations.temporaries().forEachQueue(audit::addQueue);
-        unknownQueues.forEach(audit::addUnserved);
+        destinations.durableQueues().forEach(check::addQueue);
+        destinations.temporaries().forEachQueue(check::addQueue);
+        unknownQueues.forEach(check::addUnserved);
         for (Topic topic : destinations.topics()) {
-            topic.ownSubscriptions().forEach(audit::addQueue);
+            topic.ownSubscriptions().forEach(check::addQueue);
         }
         // Every other reference to a queue must lead to one of these.
-        destinations.queues().forEach(audit::checkKnown);
-        destinations.subscriptions().forEach(subscription -> audit.checkKnown(subscription.queue()));
-        destinations.topics().forEach(topic -> topic.subscriptions().forEach(audit::checkKnown));
+        destinations.queues().forEach(check::checkKnown);
+        destinations.subscriptions().forEach(subscription -> check.checkKnown(subscription.queue()));
+        destinations.topics().forEach(topic -> topic.subscriptions().forEach(check::checkKnown));
     }
 }

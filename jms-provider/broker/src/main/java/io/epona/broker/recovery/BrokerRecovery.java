@@ -63,18 +63,18 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerRecovery.class);
 
     private final DestinationRegistry destinations;
-    private final DuplicateSendDetector producers;
-    private final SentMessageRouter publisher;
+    private final DuplicateSendDetector duplicateDetector;
+    private final SentMessageRouter router;
     private final MessageNumberSequence numbers;
     private final XaBranchRecovery branches;
-    private final LargeTransactionRecovery pending;
+    private final LargeTransactionRecovery largeTransactions;
     private final CronScheduleRegistry schedules;
     private final MessageHistoryMetadata history;
-    private final EffectsSchemaVersions format;
+    private final EffectsSchemaVersions versions;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final JournalMessageRecord record = new JournalMessageRecord();
     private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
-    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
+    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
     private final NumbersGivenDecoder numbersGiven = new NumbersGivenDecoder();
     private final ProducerAdvancedDecoder producerAdvanced = new ProducerAdvancedDecoder();
     private final MessagesRemovedDecoder messagesRemoved = new MessagesRemovedDecoder();
@@ -103,14 +103,14 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     /** @param state an empty state */
     public BrokerRecovery(BrokerState state) {
         destinations = state.destinations();
-        producers = state.producers();
-        publisher = state.publisher();
+        duplicateDetector = state.duplicateDetector();
+        router = state.router();
         numbers = state.numbers();
         schedules = state.schedules();
         history = state.history();
-        format = state.effects().format();
-        pending = new LargeTransactionRecovery(state.large(), publisher);
-        branches = new XaBranchRecovery(state.branches(), state.memory(), publisher, pending);
+        versions = state.effects().versions();
+        largeTransactions = new LargeTransactionRecovery(state.large(), router);
+        branches = new XaBranchRecovery(state.branches(), state.memory(), router, largeTransactions);
     }
 
     @Override
@@ -178,24 +178,24 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
                 returnMessages(messagesReturned.wrapAndApplyHeader(buffer, offset, header));
             case NumbersGivenDecoder.TEMPLATE_ID -> {
                 numbersGiven.wrapAndApplyHeader(buffer, offset, header);
-                publisher.resumeAfter(numbersGiven.lastMessage());
+                router.resumeAfter(numbersGiven.lastMessage());
                 destinations.resumeAfter((int) numbersGiven.lastDestination());
             }
             case ProducerAdvancedDecoder.TEMPLATE_ID -> {
                 producerAdvanced.wrapAndApplyHeader(buffer, offset, header);
-                producers.advance(producerAdvanced.producerId(), producerAdvanced.sequence(), position);
+                duplicateDetector.advance(producerAdvanced.producerId(), producerAdvanced.sequence(), position);
             }
             case TransactionCommittedDecoder.TEMPLATE_ID -> {
                 transactionCommitted.wrapAndApplyHeader(buffer, offset, header);
-                producers.advance(transactionCommitted.producerId(), transactionCommitted.sequence(), position);
+                duplicateDetector.advance(transactionCommitted.producerId(), transactionCommitted.sequence(), position);
             }
             case SequenceRejectedDecoder.TEMPLATE_ID -> {
                 sequenceRejected.wrapAndApplyHeader(buffer, offset, header);
                 ErrorCode code = ErrorCode.of(sequenceRejected.code());
-                producers.reject(sequenceRejected.producerId(), sequenceRejected.sequence(), code, position);
+                duplicateDetector.reject(sequenceRejected.producerId(), sequenceRejected.sequence(), code, position);
             }
             case ProducerForgottenDecoder.TEMPLATE_ID ->
-                producers.forget(producerForgotten
+                duplicateDetector.forget(producerForgotten
                         .wrapAndApplyHeader(buffer, offset, header)
                         .producerId());
             case DestinationCreatedDecoder.TEMPLATE_ID ->
@@ -224,11 +224,11 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         // A cluster node's replication progress is not part of the broker's state.
         boolean isKnown = type == BatchAgreedDecoder.TEMPLATE_ID
                 || type == ExpectedJournalStart.TYPE
-                || format.apply(type, buffer, offset, position)
+                || versions.apply(type, buffer, offset, position)
                 || history.apply(type, buffer, offset, position)
                 || schedules.apply(type, buffer, offset, position)
                 || branches.apply(type, buffer, offset, position)
-                || pending.apply(type, buffer, offset, position, this::queue);
+                || largeTransactions.apply(type, buffer, offset, position, this::queue);
         if (!isKnown) {
             throw new IllegalStateException(
                     "journal was written by a newer version: recordType=" + type + " position=" + position);
@@ -247,9 +247,9 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private void addMessages(int type, DirectBuffer buffer, int offset, long position) {
         record.wrap(type, buffer, offset);
         int lastIndex = record.count() - 1;
-        publisher.resumeAfter(record.number() + lastIndex);
+        router.resumeAfter(record.number() + lastIndex);
         if (record.sequence() != 0) {
-            producers.advance(record.producerId(), record.sequence() + lastIndex, position);
+            duplicateDetector.advance(record.producerId(), record.sequence() + lastIndex, position);
         }
         if (!record.isSpilled()) {
             do {
@@ -279,7 +279,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private void restoreRun(MessagesIndexedDecoder run, DirectBuffer buffer) {
         int length = run.entriesLength();
         int start = run.limit() + MessagesIndexedDecoder.entriesHeaderLength();
-        packed.unpack(buffer, start, length, run.count(), queue((int) run.queue()), run.priority());
+        codec.unpack(buffer, start, length, run.count(), queue((int) run.queue()), run.priority());
     }
 
     /** Returns the queue with this number, or a placeholder if its creation record has not been read yet. */
@@ -328,10 +328,10 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         String selector = effect.selector();
         // Subscriptions of an unknown topic are skipped: its record follows, and theirs are repeated after it.
         if (topic != null) {
-            SubscriptionDefinition terms =
+            SubscriptionDefinition definition =
                     new SubscriptionDefinition(topic, SelectorTextParser.restore(selector), isShared, isNoLocal);
             adoptPlaceholder(destinations
-                    .restoreSubscription(number, key, terms, position)
+                    .restoreSubscription(number, key, definition, position)
                     .queue());
         }
     }
@@ -378,10 +378,10 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
             }
         }
         destinations.durableQueues().forEach(queue -> queue.recovery().finishRecovery(nowMs));
-        producers.abandonAll();
+        duplicateDetector.abandonAll();
         branches.finish(destinations::queueByNumber, nowMs);
-        pending.finish(checkpointPosition);
-        publisher.resumeAfter(history.lastRecovered());
+        largeTransactions.finish(checkpointPosition);
+        router.resumeAfter(history.lastRecovered());
         numbers.advanceTo(nowMs);
     }
 }

@@ -34,13 +34,13 @@ public record BrokerState(
         JournalEffectWriter effects,
         JournalReferenceCounts references,
         InMemoryMessageStore memory,
-        PendingCorruptionReports damage,
+        PendingCorruptionReports corruption,
         RelocationOrigins origins,
         MessageNumberSequence numbers,
         MessageAges ages,
-        DuplicateSendDetector producers,
+        DuplicateSendDetector duplicateDetector,
         DestinationRegistry destinations,
-        SentMessageRouter publisher,
+        SentMessageRouter router,
         LargeTransactionStore large,
         XaBranchStore branches,
         CronScheduleRegistry schedules,
@@ -61,23 +61,23 @@ public record BrokerState(
         InMemoryMessageStore memory = new InMemoryMessageStore(settings.limits().memory());
         JournalReferenceCounts references = new JournalReferenceCounts();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
-        SendDestinationRegistry targets = new SendDestinationRegistry(policies, clock);
+        SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, clock);
         DestinationRegistry destinations = new DestinationRegistry(
                 effects,
                 onWork,
                 deadlines,
                 new SparseChunkCompactor(settings.chunkCapacity()),
                 policies,
-                targets,
+                sendDestinations,
                 isAutoCreated);
-        DuplicateSendDetector producers =
-                new DuplicateSendDetector(settings.transactions().producerRetentionMs(), settings.rejectionLimit());
-        HistoryGaps gaps = new HistoryGaps(producers, effects);
+        DuplicateSendDetector duplicateDetector =
+                new DuplicateSendDetector(settings.xa().producerRetentionMs(), settings.rejectionLimit());
+        HistoryGaps gaps = new HistoryGaps(duplicateDetector, effects);
         MessageNumberSequence numbers = new MessageNumberSequence(clock, effects, settings.isDurable());
-        SentMessageRouter publisher =
+        SentMessageRouter router =
                 new SentMessageRouter(destinations, effects, memory, references, gaps, numbers, settings.isDurable());
         MessageHistoryMetadata history =
-                new MessageHistoryMetadata(effects, gaps, publisher::lastNumber, settings.isDurable());
+                new MessageHistoryMetadata(effects, gaps, router::lastNumber, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
         return new BrokerState(
                 effects,
@@ -86,10 +86,10 @@ public record BrokerState(
                 new PendingCorruptionReports(),
                 new RelocationOrigins(),
                 numbers,
-                targets.ages(),
-                producers,
+                sendDestinations.ages(),
+                duplicateDetector,
                 destinations,
-                publisher,
+                router,
                 large,
                 new XaBranchStore(settings, memory, large, clock),
                 new CronScheduleRegistry(),
@@ -115,9 +115,9 @@ public record BrokerState(
     /** The parts that compaction must rewrite before it drops a segment, in dependency order. */
     public List<JournaledState> journaledParts() {
         return List.of(
-                effects.format(),
+                effects.versions(),
                 destinations.records(),
-                producers,
+                duplicateDetector,
                 large,
                 branches,
                 schedules,

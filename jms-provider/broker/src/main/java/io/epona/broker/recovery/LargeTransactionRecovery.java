@@ -28,20 +28,20 @@ import org.agrona.DirectBuffer;
 /** Restores large transactions from the effects in the journal: open ones, and the messages of committed ones. */
 public final class LargeTransactionRecovery {
     private final LargeTransactionStore large;
-    private final SentMessageRouter publisher;
+    private final SentMessageRouter router;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final JournalMessageRecord added = new JournalMessageRecord();
     private final PendingIndexedDecoder indexed = new PendingIndexedDecoder();
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
-    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
+    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
     private final EncodedMessage message = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
 
-    public LargeTransactionRecovery(LargeTransactionStore large, SentMessageRouter publisher) {
+    public LargeTransactionRecovery(LargeTransactionStore large, SentMessageRouter router) {
         this.large = large;
-        this.publisher = publisher;
+        this.router = router;
     }
 
     /**
@@ -63,7 +63,7 @@ public final class LargeTransactionRecovery {
     }
 
     private LargeTransaction transaction(long number) {
-        publisher.resumeAfter(number);
+        router.resumeAfter(number);
         LargeTransaction known = large.find(number);
         return known == null ? large.begin(number) : known;
     }
@@ -91,11 +91,11 @@ public final class LargeTransactionRecovery {
     private void restoreRun(DirectBuffer buffer, int offset) {
         indexed.wrapAndApplyHeader(buffer, offset, header);
         LargeTransaction transaction = transaction(indexed.transaction());
-        DestinationSends part = transaction.part((int) indexed.destination());
+        DestinationSends sends = transaction.part((int) indexed.destination());
         int length = indexed.entriesLength();
         int start = indexed.limit() + PendingIndexedDecoder.entriesHeaderLength();
-        packed.unpack(buffer, start, length, indexed.count(), part.messages(), indexed.priority());
-        transaction.resumeAfter(packed.lastNumber());
+        codec.unpack(buffer, start, length, indexed.count(), sends.messages(), indexed.priority());
+        transaction.resumeAfter(codec.lastNumber());
     }
 
     private void commit(DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {
@@ -107,26 +107,26 @@ public final class LargeTransactionRecovery {
             routes.computeIfAbsent((int) route.destination(), key -> new IntArrayList())
                     .addInt((int) route.queue());
         }
-        publisher.resumeAfter(shift);
+        router.resumeAfter(shift);
         large.noteCommitted(number, shift, position);
         LargeTransaction transaction = large.find(number);
         if (transaction != null) {
-            publisher.resumeAfter(shift + transaction.lastOrdinal());
+            router.resumeAfter(shift + transaction.lastOrdinal());
             // Another record of the group may have routes for the rest.
             List<DestinationSends> moved = new ArrayList<>(transaction.parts());
-            moved.removeIf(part -> !routes.containsKey(part.destination()));
-            LargeTransactionIterator walk = new LargeTransactionIterator(moved);
-            while (walk.next()) {
-                move(walk, shift, routes.get(walk.part().destination()), queues);
+            moved.removeIf(sends -> !routes.containsKey(sends.destination()));
+            LargeTransactionIterator iterator = new LargeTransactionIterator(moved);
+            while (iterator.next()) {
+                move(iterator, shift, routes.get(iterator.sends().destination()), queues);
             }
-            moved.forEach(part -> part.messages().retire());
+            moved.forEach(sends -> sends.messages().retire());
         }
     }
 
     private static void move(
-            LargeTransactionIterator walk, long shift, IntArrayList targets, IntFunction<MessageQueue> queues) {
-        QueueEntryChunk chunk = walk.chunk();
-        int index = walk.index();
+            LargeTransactionIterator iterator, long shift, IntArrayList targets, IntFunction<MessageQueue> queues) {
+        QueueEntryChunk chunk = iterator.chunk();
+        int index = iterator.index();
         int traits = QueueEntryAttributes.of(targets.size(), false, 0);
         long number = shift + chunk.number(index);
         long group = MessageGroupKey.asSent(chunk.group(index));
@@ -137,12 +137,12 @@ public final class LargeTransactionRecovery {
                             number,
                             chunk.position(index),
                             chunk.length(index),
-                            walk.priority(),
+                            iterator.priority(),
                             chunk.expirationMs(index),
                             chunk.dueMs(index),
                             traits);
             if (group != MessageGroupKey.NONE) {
-                queue.recovery().restoreGroup(number, walk.priority(), group);
+                queue.recovery().restoreGroup(number, iterator.priority(), group);
             }
         }
     }

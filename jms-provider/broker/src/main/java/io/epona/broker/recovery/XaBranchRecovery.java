@@ -36,8 +36,8 @@ public final class XaBranchRecovery {
 
     private final XaBranchStore store;
     private final InMemoryMessageStore memory;
-    private final SentMessageRouter publisher;
-    private final LargeTransactionRecovery pending;
+    private final SentMessageRouter router;
+    private final LargeTransactionRecovery largeTransactions;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     /** The work read so far for each branch number. The prepare record of a branch comes last. */
     private final Long2ObjectHashMap<RecoveredWork> works = new Long2ObjectHashMap<>();
@@ -62,12 +62,12 @@ public final class XaBranchRecovery {
     public XaBranchRecovery(
             XaBranchStore store,
             InMemoryMessageStore memory,
-            SentMessageRouter publisher,
-            LargeTransactionRecovery pending) {
-        this.pending = pending;
+            SentMessageRouter router,
+            LargeTransactionRecovery largeTransactions) {
+        this.largeTransactions = largeTransactions;
         this.store = store;
         this.memory = memory;
-        this.publisher = publisher;
+        this.router = router;
     }
 
     /**
@@ -97,7 +97,7 @@ public final class XaBranchRecovery {
             drop(branch);
             work = new RecoveredWork(store.newWork(), position);
             works.put(branch, work);
-            publisher.resumeAfter(branch);
+            router.resumeAfter(branch);
         }
         return work;
     }
@@ -175,7 +175,7 @@ public final class XaBranchRecovery {
     }
 
     private void claim(XaBranch branch, long number) {
-        LargeTransaction transaction = pending.claim(number);
+        LargeTransaction transaction = largeTransactions.claim(number);
         if (transaction == null) {
             LOGGER.warn("messages of an in-doubt transaction are lost: xid={} transaction={}", branch.xid(), number);
         } else {

@@ -21,8 +21,8 @@ final class FollowerJournal {
     private static final long PAUSE_NS = 1_000_000;
 
     private final Path directory;
-    private final SegmentJournal files;
-    private final JournalRecoveryHandler broker;
+    private final SegmentJournal journal;
+    private final JournalRecoveryHandler handler;
     private final ReplicationProgress progress;
     private final ClusterClock clock;
     private final ReplicationBatchReader batch = new ReplicationBatchReader();
@@ -33,21 +33,21 @@ final class FollowerJournal {
     /** @param clock receives the leader's timestamps */
     FollowerJournal(
             Path directory,
-            SegmentJournal files,
-            JournalRecoveryHandler broker,
+            SegmentJournal journal,
+            JournalRecoveryHandler handler,
             ReplicationProgress progress,
             ClusterClock clock) {
         this.directory = directory;
-        this.files = files;
-        this.broker = broker;
+        this.journal = journal;
+        this.handler = handler;
         this.progress = progress;
         this.clock = clock;
-        backgroundSync = new IncrementalJournalSync(files);
-        tail = new UncommittedJournalTail(files, progress.tailStart());
+        backgroundSync = new IncrementalJournalSync(journal);
+        tail = new UncommittedJournalTail(journal, progress.tailStart());
     }
 
-    SegmentJournal files() {
-        return files;
+    SegmentJournal journal() {
+        return journal;
     }
 
     ReplicationProgress progress() {
@@ -56,13 +56,13 @@ final class FollowerJournal {
 
     /** Requests an fsync and returns the position that it covers. */
     long sync() {
-        files.flush(DurabilityLevel.FSYNC);
-        return files.appendPosition();
+        journal.flush(DurabilityLevel.FSYNC);
+        return journal.appendPosition();
     }
 
     /** Any thread, also after this node has become the leader. */
     ResyncPinnedJournal pin() throws IOException {
-        return ResyncPinnedJournal.of(directory, files);
+        return ResyncPinnedJournal.of(directory, journal);
     }
 
     /**
@@ -87,11 +87,11 @@ final class FollowerJournal {
         }
         requireCommitted();
         batch.wrap(buffer, offset, length);
-        ReplicationBatchHeader link = batch.readLink();
+        ReplicationBatchHeader header = batch.readLink();
         LastCommittedJournalBatch own = progress.head();
-        boolean isContinued = link == null
+        boolean isContinued = header == null
                 ? own.clusterId() == 0
-                : link.previousHash() == own.hash() && (own.clusterId() == 0 || own.clusterId() == link.clusterId());
+                : header.previousHash() == own.hash() && (own.clusterId() == 0 || own.clusterId() == header.clusterId());
         if (!isContinued) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,
@@ -99,7 +99,7 @@ final class FollowerJournal {
                             + batchId);
         }
         return new LastCommittedJournalBatch(
-                batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
+                batchId, logPosition, header == null ? 0 : header.clusterId(), header == null ? 0 : header.hash());
     }
 
     /**
@@ -112,10 +112,10 @@ final class FollowerJournal {
             // After a restart, batches that the journal already has are delivered again.
             return;
         }
-        while (files.isSaturated()) {
+        while (journal.isSaturated()) {
             LockSupport.parkNanos(PAUSE_NS);
         }
-        LastCommittedJournalBatch head = follow(batchId, buffer, offset, length, logPosition);
+        LastCommittedJournalBatch lastCommitted = follow(batchId, buffer, offset, length, logPosition);
         clock.onLeaderTime(batch.timeMs());
         while (batch.next()) {
             // Before the record is stored, so that the journal stays one that this release opens.
@@ -125,21 +125,21 @@ final class FollowerJournal {
                 // The leader's positions mean nothing in this node's log.
                 continue;
             }
-            MutableDirectBuffer record = files.claim(batch.type(), batch.version(), batch.length());
-            record.putBytes(files.claimOffset(), batch.buffer(), batch.offset(), batch.length());
-            files.read(files.commit(batch.endsGroup()), view);
-            broker.onRecord(view);
+            MutableDirectBuffer record = journal.claim(batch.type(), batch.version(), batch.length());
+            record.putBytes(journal.claimOffset(), batch.buffer(), batch.offset(), batch.length());
+            journal.read(journal.commit(batch.endsGroup()), view);
+            handler.onRecord(view);
         }
         // The leader has already copied the live records of that range to the end of the log.
-        long unneeded = progress.marks().takeUpTo(batch.dropped());
+        long unneeded = progress.batchIndex().takeUpTo(batch.dropped());
         if (unneeded >= 0) {
-            ExpectedJournalStart.write(files, progress.effectsVersion(), unneeded);
+            ExpectedJournalStart.write(journal, progress.effectsVersion(), unneeded);
         }
-        progress.complete(new JournalEffectSink(files), head);
-        files.flush(DurabilityLevel.OS);
+        progress.complete(new JournalEffectSink(journal), lastCommitted);
+        journal.flush(DurabilityLevel.OS);
         backgroundSync.onBatch();
         if (unneeded >= 0) {
-            files.dropBefore(unneeded);
+            journal.dropBefore(unneeded);
         }
     }
 }

@@ -10,19 +10,19 @@ import io.epona.journal.Journal;
 final class IncrementalJournalSync {
     private static final int INCREMENT = 1024 * 1024;
 
-    private final Journal files;
+    private final Journal journal;
     private long requestedPosition;
 
-    IncrementalJournalSync(Journal files) {
-        this.files = files;
+    IncrementalJournalSync(Journal journal) {
+        this.journal = journal;
     }
 
     /** Called after a batch was passed to the journal's writer. */
     void onBatch() {
-        long written = files.durablePosition();
+        long written = journal.durablePosition();
         if (written - requestedPosition >= INCREMENT) {
             requestedPosition = written;
-            files.requestSync();
+            journal.requestSync();
         }
     }
 }

@@ -41,14 +41,14 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private boolean isClosed;
     private Throwable failure;
     /** Null unless the node is a follower. */
-    private FollowerJournal standby;
+    private FollowerJournal follower;
     /** The term to lead once the thread in {@link #open} has woken up. */
     private long electedTerm = NOT_ELECTED;
     /** Null unless the node is the leader. */
-    private volatile ReplicatingLeaderJournal leading;
+    private volatile ReplicatingLeaderJournal leaderJournal;
 
     /** Null while the files are closed. */
-    private FollowerJournal files;
+    private FollowerJournal followerJournal;
 
     private DurabilityListener broker;
     private Place batchId = Place.START;
@@ -152,7 +152,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private final class FilesListener implements DurabilityListener {
         @Override
         public void onDurable(long position) {
-            ReplicatingLeaderJournal journal = leading;
+            ReplicatingLeaderJournal journal = leaderJournal;
             if (journal != null) {
                 journal.onWritten();
             }
@@ -168,8 +168,8 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
             throws JournalOpenException {
         progress = newStandby.progress();
         LOGGER.info("node follows: place={} logPosition={}", progress.batchId(), progress.logPosition());
-        standby = newStandby;
-        files = newStandby;
+        follower = newStandby;
+        followerJournal = newStandby;
         notifyAll();
         try {
             if (membership == Membership.ADMITTED && !isStopped()) {
@@ -188,16 +188,16 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
                 throw new JournalOpenException("node closes its files to resync", null);
             }
             broker = listener;
-            leading = new ReplicatingLeaderJournal(newStandby, electedTerm, consensus, clock, listener, this::release);
-            return leading;
+            leaderJournal = new ReplicatingLeaderJournal(newStandby, electedTerm, consensus, clock, listener, this::release);
+            return leaderJournal;
         } catch (IOException e) {
             throw cannotJoin(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new JournalOpenException("interrupted while the node was a follower", e);
         } finally {
-            standby = null;
-            files = leading == null ? null : files;
+            follower = null;
+            followerJournal = leaderJournal == null ? null : followerJournal;
             electedTerm = NOT_ELECTED;
         }
     }
@@ -244,9 +244,9 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     public synchronized void onCommonEffectsVersion(int version) {
         if (version != commonEffectsVersion) {
             commonEffectsVersion = version;
-            if (leading != null) {
+            if (leaderJournal != null) {
                 // An idle broker needs a duty cycle to notice.
-                broker.onDurable(leading.durablePosition());
+                broker.onDurable(leaderJournal.durablePosition());
             }
         }
     }
@@ -268,7 +268,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         // A member may have been downgraded since this node last led.
         commonEffectsVersion = EffectsSchemaVersions.BASELINE;
         if (isLeader && awaitOpenJournal()) {
-            standby.requireCommitted();
+            follower.requireCommitted();
             clock.onElected();
             electedTerm = term;
             notifyAll();
@@ -278,7 +278,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     /** Waits until the journal is open, as follower or leader; returns false if the node has left the cluster. */
     private boolean awaitOpenJournal() {
         boolean wasInterrupted = false;
-        while (standby == null && leading == null && isMember()) {
+        while (follower == null && leaderJournal == null && isMember()) {
             try {
                 wait();
             } catch (InterruptedException e) {
@@ -295,10 +295,10 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     public synchronized void onBatch(Place newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
         if (!awaitOpenJournal()) {
             return;
-        } else if (leading != null) {
-            leading.onCommitted(newBatchId, logPosition);
+        } else if (leaderJournal != null) {
+            leaderJournal.onCommitted(newBatchId, logPosition);
         } else {
-            standby.onBatch(newBatchId, batch, offset, length, logPosition);
+            follower.onBatch(newBatchId, batch, offset, length, logPosition);
         }
         batchId = newBatchId;
     }
@@ -306,17 +306,17 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     @Override
     public synchronized void onSnapshot(long logPosition) {
         if (awaitOpenJournal()) {
-            snapshotEnd = leading != null ? leading.sync() : standby.sync();
+            snapshotEnd = leaderJournal != null ? leaderJournal.sync() : follower.sync();
             // Not the snapshot's own position, which a restart would not find in the journal.
-            snapshotLogPosition = leading != null ? leading.recordedLogPosition() : progress.logPosition();
+            snapshotLogPosition = leaderJournal != null ? leaderJournal.recordedLogPosition() : progress.logPosition();
         }
     }
 
     @Override
     public synchronized long syncedLogPosition() {
-        boolean isThere = leading != null || standby != null;
+        boolean isThere = leaderJournal != null || follower != null;
         if (isThere
-                && (leading != null ? leading.syncedPosition() : standby.files().syncedPosition()) >= snapshotEnd) {
+                && (leaderJournal != null ? leaderJournal.syncedPosition() : follower.journal().syncedPosition()) >= snapshotEnd) {
             syncedLogPosition = snapshotLogPosition;
         }
         return syncedLogPosition;
@@ -326,7 +326,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     public ResyncPinnedJournal pinJournal() throws IOException {
         FollowerJournal open;
         synchronized (this) {
-            open = files;
+            open = followerJournal;
         }
         if (open == null) {
             throw new IOException("journal is not open");
@@ -348,9 +348,9 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     @Override
     public synchronized void onDeposed() {
         electedTerm = NOT_ELECTED;
-        if (leading != null) {
-            ReplicatingLeaderJournal former = leading;
-            leading = null;
+        if (leaderJournal != null) {
+            ReplicatingLeaderJournal former = leaderJournal;
+            leaderJournal = null;
             lossCount++;
             former.depose();
         }
@@ -367,10 +367,10 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
             LockSupport.parkNanos(SETTLE_PAUSE_NS);
         }
         synchronized (this) {
-            if (leading == journal) {
-                leading = null;
+            if (leaderJournal == journal) {
+                leaderJournal = null;
             }
-            files = null;
+            followerJournal = null;
         }
     }
 
@@ -382,7 +382,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
                 return;
             }
             failure = cause;
-            served = leading == null ? null : broker;
+            served = leaderJournal == null ? null : broker;
             notifyAll();
         }
         LOGGER.error("node failed: cause={}", cause.toString(), cause);

@@ -13,13 +13,13 @@ import org.agrona.concurrent.SystemEpochClock;
 public final class OfflineReplicationApplier implements AutoCloseable {
     private final ReplicationProgress progress =
             new ReplicationProgress(view -> {}, new ReplicationBatchIndex(Integer.MAX_VALUE));
-    private final SegmentJournal files;
-    private final FollowerJournal standby;
+    private final SegmentJournal journal;
+    private final FollowerJournal follower;
 
     /** Locks the journal and reads all of it. */
     public OfflineReplicationApplier(Path directory) throws JournalOpenException {
         JournalConfig config = JournalConfig.builder(directory).build();
-        files = SegmentJournal.open(config, progress, new DurabilityListener() {
+        journal = SegmentJournal.open(config, progress, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
                 // Closing waits for the disk.
@@ -30,9 +30,9 @@ public final class OfflineReplicationApplier implements AutoCloseable {
                 // The next write or the close throws.
             }
         });
-        standby = new FollowerJournal(
+        follower = new FollowerJournal(
                 directory,
-                files,
+                journal,
                 view -> {},
                 progress,
                 new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime, () -> PeerClocks.NONE));
@@ -48,16 +48,16 @@ public final class OfflineReplicationApplier implements AutoCloseable {
      * @throws NodeResyncRequiredException if it does not continue the journal
      */
     public void apply(Place batchId, DirectBuffer batch, int length, long logPosition) {
-        standby.onBatch(batchId, batch, 0, length, logPosition);
+        follower.onBatch(batchId, batch, 0, length, logPosition);
     }
 
     /** Makes all of the journal the initial state of a new cluster, whose terms and positions start at zero. */
     public void restartHistory() {
-        progress.complete(new JournalEffectSink(files), LastCommittedJournalBatch.START);
+        progress.complete(new JournalEffectSink(journal), LastCommittedJournalBatch.START);
     }
 
     @Override
     public void close() {
-        files.close();
+        journal.close();
     }
 }

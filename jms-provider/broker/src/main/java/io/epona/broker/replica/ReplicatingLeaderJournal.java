@@ -30,7 +30,7 @@ final class ReplicatingLeaderJournal implements Journal {
     /** A leader that paused for less than this cannot have been replaced. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final SegmentJournal files;
+    private final SegmentJournal journal;
     private final ReplicationProgress progress;
     private final Agreement consensus;
     private final ClusterClock clock;
@@ -68,22 +68,22 @@ final class ReplicatingLeaderJournal implements Journal {
      * @param onClose releases the journal before its files are closed
      */
     ReplicatingLeaderJournal(
-            FollowerJournal standby,
+            FollowerJournal follower,
             long term,
             Agreement consensus,
             ClusterClock clock,
             DurabilityListener listener,
             Consumer<ReplicatingLeaderJournal> onClose) {
-        this.files = standby.files();
-        this.progress = standby.progress();
+        this.journal = follower.journal();
+        this.progress = follower.progress();
         this.consensus = consensus;
         this.clock = clock;
         lastCheckNs = clock.nanoTime();
         this.listener = listener;
         this.onClose = onClose;
         this.term = term;
-        backgroundSync = new IncrementalJournalSync(files);
-        sealedPosition = files.appendPosition();
+        backgroundSync = new IncrementalJournalSync(journal);
+        sealedPosition = journal.appendPosition();
         durablePosition = sealedPosition;
         logPosition = progress.logPosition();
         recordedLogPosition = logPosition;
@@ -91,7 +91,7 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public MutableDirectBuffer claim(int type, int version, int length) {
-        claimed = files.claim(type, version, length);
+        claimed = journal.claim(type, version, length);
         progress.onVersion(version);
         claimedType = type;
         claimedVersion = version;
@@ -101,13 +101,13 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public int claimOffset() {
-        return files.claimOffset();
+        return journal.claimOffset();
     }
 
     @Override
     public long commit(boolean endsGroup) {
-        batch.add(claimedType, claimedVersion, endsGroup, claimed, files.claimOffset(), claimedLength);
-        return files.commit(endsGroup);
+        batch.add(claimedType, claimedVersion, endsGroup, claimed, journal.claimOffset(), claimedLength);
+        return journal.commit(endsGroup);
     }
 
     /** Proposes the appended records. The level is ignored: a cluster has only one. */
@@ -125,17 +125,17 @@ final class ReplicatingLeaderJournal implements Journal {
      */
     private void failOverIfDamaged() {
         if (isDamaged()) {
-            throw failover(files.damage().firstDamage());
+            throw failover(journal.damage().firstDamage());
         }
     }
 
     private boolean isDamaged() {
-        return files.damage().firstDamage() != null;
+        return journal.damage().firstDamage() != null;
     }
 
     /** Damage that no reader has needed yet is not worth an outage, so it waits until the others are a quorum. */
     private void failOverIfSpared() {
-        String latent = files.damage().firstLatentDamage();
+        String latent = journal.damage().firstLatentDamage();
         if (latent != null
                 && consensus.view().map(view -> view.canStop(view.node())).orElse(true)) {
             throw failover(latent);
@@ -151,12 +151,12 @@ final class ReplicatingLeaderJournal implements Journal {
         Place batchId = new Place(term, ++sequence);
         ReplicationBatchEncoder.Content content = batch.take(
                 clock.time(), dropped, nextClusterId(), progress.head().hash());
-        ReplicationBatchHeader link = content.link();
+        ReplicationBatchHeader header = content.link();
         progress.complete(
-                new JournalEffectSink(files),
+                new JournalEffectSink(journal),
                 new LastCommittedJournalBatch(
-                        batchId, logPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash()));
-        sealedPosition = files.seal();
+                        batchId, logPosition, header == null ? 0 : header.clusterId(), header == null ? 0 : header.hash()));
+        sealedPosition = journal.seal();
         proposed.add(new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition()));
         consensus.propose(batchId, content.bytes());
     }
@@ -207,7 +207,7 @@ final class ReplicatingLeaderJournal implements Journal {
         }
         logPosition = newLogPosition;
         recordedLogPosition = agreed.logPosition();
-        files.writeTo(agreed.end(), DurabilityLevel.OS);
+        journal.writeTo(agreed.end(), DurabilityLevel.OS);
         durablePosition = agreed.end();
         committedSequence = agreed.sequence();
         listener.onDurable(agreed.end());
@@ -219,7 +219,7 @@ final class ReplicatingLeaderJournal implements Journal {
      */
     long sync() {
         long position = durablePosition;
-        files.writeTo(position, DurabilityLevel.FSYNC);
+        journal.writeTo(position, DurabilityLevel.FSYNC);
         return position;
     }
 
@@ -245,7 +245,7 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public long appendPosition() {
-        return files.appendPosition();
+        return journal.appendPosition();
     }
 
     @Override
@@ -255,32 +255,32 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public long syncedPosition() {
-        return files.syncedPosition();
+        return journal.syncedPosition();
     }
 
     @Override
     public void requestSync() {
-        files.requestSync();
+        journal.requestSync();
     }
 
     @Override
     public DurationHistogram syncTimes() {
-        return files.syncTimes();
+        return journal.syncTimes();
     }
 
     @Override
     public long usableSpace() {
-        return files.usableSpace();
+        return journal.usableSpace();
     }
 
     @Override
     public boolean isSaturated() {
-        if (!files.isSaturated()) {
+        if (!journal.isSaturated()) {
             return false;
         }
         isDiskAwaited = true;
         // The writer may have caught up before it could see the flag.
-        return files.isSaturated();
+        return journal.isSaturated();
     }
 
     /** Wakes a broker that waits for its own disk, which may be slower than the quorum. On the journal's thread. */
@@ -293,99 +293,99 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public void read(long position, JournalRecordView view) {
-        files.read(position, view);
+        journal.read(position, view);
     }
 
     @Override
     public void addReferences(long position, int count, long length) {
-        files.addReferences(position, count, length);
+        journal.addReferences(position, count, length);
     }
 
     @Override
     public long referenceCount(long position) {
-        return files.referenceCount(position);
+        return journal.referenceCount(position);
     }
 
     @Override
     public long liveLength() {
-        return files.liveLength();
+        return journal.liveLength();
     }
 
     @Override
     public long logLength() {
-        return files.logLength();
+        return journal.logLength();
     }
 
     @Override
     public int segmentLength() {
-        return files.segmentLength();
+        return journal.segmentLength();
     }
 
     @Override
     public long oldestPosition() {
-        return files.oldestPosition();
+        return journal.oldestPosition();
     }
 
     @Override
     public long oldestEndPosition() {
-        return files.oldestEndPosition();
+        return journal.oldestEndPosition();
     }
 
     @Override
     public JournalSegment segment(long position) {
-        return files.segment(position);
+        return journal.segment(position);
     }
 
     @Override
     public SegmentRecords records(long position) {
-        return files.records(position);
+        return journal.records(position);
     }
 
     @Override
     public boolean isOldestRetained() {
-        return files.isOldestRetained();
+        return journal.isOldestRetained();
     }
 
     /** Followers drop their segments when the next batch reports this. */
     @Override
     public void dropBefore(long position) {
-        files.dropBefore(position);
-        Place last = progress.marks().lastBefore(position);
+        journal.dropBefore(position);
+        Place last = progress.batchIndex().lastBefore(position);
         if (last.compareTo(dropped) > 0) {
             dropped = last;
-            progress.marks().takeUpTo(last);
+            progress.batchIndex().takeUpTo(last);
         }
     }
 
     @Override
     public JournalCursor cursor(long position, long limit) {
-        return files.cursor(position, limit);
+        return journal.cursor(position, limit);
     }
 
     @Override
     public JournalCursor fileCursor(long position, long limit) {
-        return files.fileCursor(position, limit);
+        return journal.fileCursor(position, limit);
     }
 
     @Override
     public void onDamage(LongConsumer onDamaged) {
-        files.onDamage(onDamaged);
+        journal.onDamage(onDamaged);
     }
 
     @Override
     public boolean isFull() {
-        return files.isFull() || !consensus.shortage().isEmpty();
+        return journal.isFull() || !consensus.shortage().isEmpty();
     }
 
     @Override
     public boolean hasRoomFor(long length) {
-        return files.hasRoomFor(length);
+        return journal.hasRoomFor(length);
     }
 
     @Override
     public String describeSpace() {
         String shortage = consensus.shortage();
-        return shortage.isEmpty() ? files.describeSpace() : shortage;
+        return shortage.isEmpty() ? journal.describeSpace() : shortage;
     }
 
     @Override
@@ -393,14 +393,14 @@ final class ReplicatingLeaderJournal implements Journal {
         if (isDeposed) {
             return new DiscardingCheckpointWriter();
         }
-        CheckpointWriter checkpoint = files.beginCheckpoint();
+        CheckpointWriter checkpoint = journal.beginCheckpoint();
         progress.complete(checkpoint);
         return checkpoint;
     }
 
     @Override
     public byte[] readUnchecked(long position, int length) {
-        return files.readUnchecked(position, length);
+        return journal.readUnchecked(position, length);
     }
 
     @Override
@@ -415,7 +415,7 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public int maxRecordLength() {
-        return files.maxRecordLength();
+        return journal.maxRecordLength();
     }
 
     /** Blocks until the committed records are written. Uncommitted proposals are discarded. */
@@ -427,7 +427,7 @@ final class ReplicatingLeaderJournal implements Journal {
                 flush(DurabilityLevel.OS);
             }
             onClose.accept(this);
-            files.abandon();
+            journal.abandon();
         }
     }
 }

@@ -26,10 +26,10 @@ public final class ReplicationBatchAssembler {
 
     /** Continues after a complete batch. */
     public static ReplicationBatchAssembler after(Place batchId) {
-        ReplicationBatchAssembler order = new ReplicationBatchAssembler();
-        order.term = batchId.term();
-        order.last = batchId;
-        return order;
+        ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
+        assembler.term = batchId.term();
+        assembler.last = batchId;
+        return assembler;
     }
 
     /** Begins a term; fragments of earlier terms are ignored from now on. */

@@ -24,16 +24,16 @@ final class ReplicationBatchCommitRecord {
     private final BatchAgreedDecoder decoder = new BatchAgreedDecoder();
 
     /** Appends the record and returns its position. */
-    long write(EffectSink sink, LastCommittedJournalBatch head) {
+    long write(EffectSink sink, LastCommittedJournalBatch lastCommitted) {
         // Until the cluster has an id, a resync may copy this record to a node of any release.
-        int version = head.clusterId() == 0 ? EffectsSchemaVersions.BASELINE : ReplicationBatchHeader.SINCE_VERSION;
+        int version = lastCommitted.clusterId() == 0 ? EffectsSchemaVersions.BASELINE : ReplicationBatchHeader.SINCE_VERSION;
         MutableDirectBuffer buffer = sink.claim(TYPE, version, LENGTH);
         encoder.wrapAndApplyHeader(buffer, sink.claimOffset(), headerEncoder)
-                .term(head.batchId().term())
-                .sequence(head.batchId().sequence())
-                .logPosition(head.logPosition())
-                .clusterId(head.clusterId())
-                .hash(head.hash());
+                .term(lastCommitted.batchId().term())
+                .sequence(lastCommitted.batchId().sequence())
+                .logPosition(lastCommitted.logPosition())
+                .clusterId(lastCommitted.clusterId())
+                .hash(lastCommitted.hash());
         headerEncoder.version(version);
         return sink.commit(true);
     }

@@ -24,12 +24,12 @@ final class ReplicationBatchReader {
             next = ReplicationBatchEncoder.HEADER_LENGTH;
             return null;
         }
-        ReplicationBatchHeader link = ReplicationBatchHeader.read(batch, offset());
-        if (link.checksum() != ReplicationBatchHeader.checksum(batch, next)) {
+        ReplicationBatchHeader header = ReplicationBatchHeader.read(batch, offset());
+        if (header.checksum() != ReplicationBatchHeader.checksum(batch, next)) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.RAFT_STATE_LOST, "batch in the Raft log fails its checksum");
         }
-        return link;
+        return header;
     }
 
     long timeMs() {

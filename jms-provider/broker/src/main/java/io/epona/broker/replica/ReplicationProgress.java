@@ -17,18 +17,18 @@ import io.epona.journal.JournalSegment;
  * passes the others on to the broker.
  */
 final class ReplicationProgress implements JournalRecoveryHandler {
-    private final JournalRecoveryHandler broker;
-    private final ReplicationBatchCommitRecord agreed = new ReplicationBatchCommitRecord();
+    private final JournalRecoveryHandler handler;
+    private final ReplicationBatchCommitRecord commitRecord = new ReplicationBatchCommitRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final ReplicationBatchIndex marks;
+    private final ReplicationBatchIndex batchIndex;
     private volatile LastCommittedJournalBatch head = LastCommittedJournalBatch.START;
     private long tailStart = -1;
     private boolean isCheckpointForeign;
     private volatile int effectsVersion = EffectsSchemaVersions.BASELINE;
 
-    ReplicationProgress(JournalRecoveryHandler broker, ReplicationBatchIndex marks) {
-        this.broker = broker;
-        this.marks = marks;
+    ReplicationProgress(JournalRecoveryHandler handler, ReplicationBatchIndex batchIndex) {
+        this.handler = handler;
+        this.batchIndex = batchIndex;
     }
 
     /** Any thread. */
@@ -66,20 +66,20 @@ final class ReplicationProgress implements JournalRecoveryHandler {
         }
     }
 
-    ReplicationBatchIndex marks() {
-        return marks;
+    ReplicationBatchIndex batchIndex() {
+        return batchIndex;
     }
 
     /** Appends the commit record after the last record of a batch. */
     void complete(EffectSink files, LastCommittedJournalBatch newHead) {
         head = newHead;
-        marks.add(newHead.batchId(), agreed.write(files, newHead));
+        batchIndex.add(newHead.batchId(), commitRecord.write(files, newHead));
     }
 
     /** Writes the commit record to a checkpoint, because recovery does not read the log before it. */
     void complete(CheckpointWriter checkpoint) {
         CheckpointEffectSink sink = new CheckpointEffectSink(checkpoint);
-        agreed.write(sink, head);
+        commitRecord.write(sink, head);
         sink.flush();
     }
 
@@ -87,25 +87,25 @@ final class ReplicationProgress implements JournalRecoveryHandler {
     public void onRecord(JournalRecordView view) {
         onVersion(view.version());
         if (view.type() == ReplicationBatchCommitRecord.TYPE) {
-            head = agreed.read(view.buffer(), view.offset());
-            marks.add(head.batchId(), view.position());
+            head = commitRecord.read(view.buffer(), view.offset());
+            batchIndex.add(head.batchId(), view.position());
             tailStart = -1;
             isCheckpointForeign = false;
         } else {
             tailStart = tailStart < 0 ? view.position() : tailStart;
-            broker.onRecord(view);
+            handler.onRecord(view);
         }
     }
 
     @Override
     public void onEnd(JournalSegment oldest) throws JournalCorruptException {
-        broker.onEnd(oldest);
+        handler.onEnd(oldest);
     }
 
     @Override
     public boolean onCheckpoint(CheckpointReader reader) {
         isCheckpointForeign = true;
-        boolean isUsed = broker.onCheckpoint(new CheckpointReader() {
+        boolean isUsed = handler.onCheckpoint(new CheckpointReader() {
             @Override
             public boolean next(CheckpointBlock block) {
                 boolean isThere = reader.next(block);
@@ -113,7 +113,7 @@ final class ReplicationProgress implements JournalRecoveryHandler {
                     CheckpointEffectSink.read(block, (type, buffer, offset) -> {
                         onVersion(header.wrap(buffer, offset).version());
                         if (type == ReplicationBatchCommitRecord.TYPE) {
-                            head = agreed.read(buffer, offset);
+                            head = commitRecord.read(buffer, offset);
                             isCheckpointForeign = false;
                         }
                     });

@@ -20,12 +20,12 @@ final class UncommittedJournalTail {
     private final CRC32C crc = new CRC32C();
 
     /** @param start of the first such record, or -1 */
-    UncommittedJournalTail(Journal files, long start) {
+    UncommittedJournalTail(Journal journal, long start) {
         if (start < 0) {
             return;
         }
         JournalRecordView view = new JournalRecordView();
-        JournalCursor cursor = files.cursor(start, files.appendPosition());
+        JournalCursor cursor = journal.cursor(start, journal.appendPosition());
         while (checksums.size() < MAX_RECORDS && cursor.next(view)) {
             if (view.type() != ExpectedJournalStart.TYPE) {
                 checksums.add(checksum(view.buffer(), view.offset(), view.length()));

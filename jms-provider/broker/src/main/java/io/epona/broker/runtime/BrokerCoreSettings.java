@@ -19,7 +19,7 @@ import io.epona.protocol.Protocol;
  * @param durability the default durability level that confirmations wait for
  * @param destinations the behavior of queues and topics
  * @param users the users who may connect
- * @param transactions the timeout and retention of XA branches
+ * @param xa the timeout and retention of XA branches
  * @param maxHeartbeatMs the upper bound of the heartbeat interval
  * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
  * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every run
@@ -32,7 +32,7 @@ public record BrokerCoreSettings(
         Durability durability,
         DestinationSettings destinations,
         Users users,
-        XaSettings transactions,
+        XaSettings xa,
         int maxHeartbeatMs,
         long heapBudget,
         int rejectionLimit,
@@ -63,7 +63,7 @@ public record BrokerCoreSettings(
             Durability durability,
             DestinationSettings destinations,
             Users users,
-            XaSettings transactions) {
+            XaSettings xa) {
         this(
                 limits,
                 resumeGraceMs,
@@ -71,7 +71,7 @@ public record BrokerCoreSettings(
                 durability,
                 destinations,
                 users,
-                transactions,
+                xa,
                 MAX_HEARTBEAT_MS,
                 Budgets.UNLIMITED.heap(),
                 REJECTION_LIMIT,

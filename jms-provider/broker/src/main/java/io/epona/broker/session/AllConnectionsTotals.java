@@ -35,24 +35,24 @@ final class AllConnectionsTotals {
     }
 
     /** Whether the client may use the last reserves of the budgets. The HTTP port connects from within the process. */
-    static boolean isAdministrator(User user, ClientSocket peer) {
-        return user != null && user.has(User.ADMIN) || peer.remoteAddress().startsWith("vm://");
+    static boolean isAdministrator(User user, ClientSocket socket) {
+        return user != null && user.has(User.ADMIN) || socket.remoteAddress().startsWith("vm://");
     }
 
-    private static Use use(User user, ClientSocket peer) {
-        return isAdministrator(user, peer) ? Use.ADMINISTRATOR : Use.CLIENT;
+    private static Use use(User user, ClientSocket socket) {
+        return isAdministrator(user, socket) ? Use.ADMINISTRATOR : Use.CLIENT;
     }
 
     /** Rejects a new connection that exceeds the heap budget and its reserve. */
-    void admitConnection(User user, ClientSocket peer) throws RequestRejectedException {
-        if (!heap.tryCharge(use(user, peer), ObjectSizeEstimates.CONNECTION)) {
+    void admitConnection(User user, ClientSocket socket) throws RequestRejectedException {
+        if (!heap.tryCharge(use(user, socket), ObjectSizeEstimates.CONNECTION)) {
             throw heap.reject(ErrorCode.TOO_MANY_CONNECTIONS, ObjectSizeEstimates.CONNECTION);
         }
     }
 
     /** Rejects a connection-scoped object that exceeds the heap budget and its reserve. */
-    void admit(User user, ClientSocket peer, long bytes) throws RequestRejectedException {
-        heap.charge(use(user, peer), bytes);
+    void admit(User user, ClientSocket socket, long bytes) throws RequestRejectedException {
+        heap.charge(use(user, socket), bytes);
     }
 
     void addSessions(int count) {

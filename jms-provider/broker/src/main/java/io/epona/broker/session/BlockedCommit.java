@@ -14,8 +14,8 @@ record BlockedCommit(LocalTransactionCommitter committer, long sequence, long se
     }
 
     @Override
-    public void reject(DestinationSendGate obstacle, long waitedMs) {
-        committer.onTimeout(sequence, obstacle, waitedMs);
+    public void reject(DestinationSendGate gate, long waitedMs) {
+        committer.onTimeout(sequence, gate, waitedMs);
     }
 
     @Override

@@ -28,11 +28,11 @@ import java.util.function.Consumer;
 public final class BrokerConnection {
     private final SessionFactory sessionFactory;
     private final AllConnectionsTotals totals;
-    private final ConnectionAuthorizer permissions;
+    private final ConnectionAuthorizer authorizer;
     private final SendingConnectionIdentity sender;
     private final CurrentConnectionSocket socket;
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
-    private final ConsumedQueueRecorder attachments;
+    private final ConsumedQueueRecorder consumedQueues;
     private final BrokerConsumerRegistry consumers;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
@@ -53,19 +53,19 @@ public final class BrokerConnection {
             long sinceMs,
             SendingConnectionIdentity sender,
             CurrentConnectionSocket socket,
-            ConnectionAuthorizer permissions,
-            ConsumedQueueRecorder attachments,
+            ConnectionAuthorizer authorizer,
+            ConsumedQueueRecorder consumedQueues,
             AllConnectionsTotals totals,
             SessionFactory sessionFactory) {
         this.number = number;
         this.sinceMs = sinceMs;
         this.sender = sender;
         this.socket = socket;
-        this.permissions = permissions;
-        this.attachments = attachments;
+        this.authorizer = authorizer;
+        this.consumedQueues = consumedQueues;
         this.totals = totals;
         this.sessionFactory = sessionFactory;
-        this.consumers = new BrokerConsumerRegistry(this, totals, attachments);
+        this.consumers = new BrokerConsumerRegistry(this, totals, consumedQueues);
     }
 
     /** Sets the version that was negotiated on the current socket. */
@@ -93,7 +93,7 @@ public final class BrokerConnection {
      */
     void admit(long bytes) throws RequestRejectedException {
         try {
-            totals.admit(user(), peer(), bytes);
+            totals.admit(user(), clientSocket(), bytes);
         } catch (RequestRejectedException e) {
             if (isResuming) {
                 throw new ProtocolViolationException(ErrorCode.TOO_MANY_CONNECTIONS, e.getMessage());
@@ -104,7 +104,7 @@ public final class BrokerConnection {
 
     /** Returns null for an anonymous client. */
     User user() {
-        return permissions.user();
+        return authorizer.user();
     }
 
     /** Returns the empty string for an anonymous client. */
@@ -139,13 +139,13 @@ public final class BrokerConnection {
         return consumers;
     }
 
-    public ConsumedQueueRecorder attachments() {
-        return attachments;
+    public ConsumedQueueRecorder consumedQueues() {
+        return consumedQueues;
     }
 
     /** Returns the client's permissions. */
-    public ConnectionAuthorizer permissions() {
-        return permissions;
+    public ConnectionAuthorizer authorizer() {
+        return authorizer;
     }
 
     /**
@@ -155,18 +155,18 @@ public final class BrokerConnection {
      * @return why the client must reconnect; null if it need not
      */
     String onUsersChanged(Users users) {
-        User former = permissions.user();
+        User former = authorizer.user();
         User now = former == null || former == BuiltInMonitor.USER ? former : users.user(former.name());
         if (former != null && now == null) {
             return "user was removed: user=" + former.name();
         }
-        boolean mayStillSend = permissions.change(now);
+        boolean mayStillSend = authorizer.change(now);
         sessions.values().forEach(session -> session.sendPipeline().onPermissionsChanged());
-        if (consumers.dropAll(queue -> !permissions.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue)))) {
-            return "receive permission was revoked: user=" + permissions.userName();
+        if (consumers.dropAll(queue -> !authorizer.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue)))) {
+            return "receive permission was revoked: user=" + authorizer.userName();
         }
         if (!mayStillSend) {
-            return "send permission was revoked: user=" + permissions.userName();
+            return "send permission was revoked: user=" + authorizer.userName();
         }
         return former == null || now.hasPasswordOf(former) ? null : "password was changed: user=" + now.name();
     }
@@ -191,8 +191,8 @@ public final class BrokerConnection {
     }
 
     /** Returns the client's socket; null while detached. */
-    public ClientSocket peer() {
-        return socket.peer();
+    public ClientSocket clientSocket() {
+        return socket.clientSocket();
     }
 
     CurrentConnectionSocket socket() {
@@ -289,7 +289,7 @@ public final class BrokerConnection {
                 releaseSession(session, RequeueReason.UNSEEN);
             }
         }
-        attachments.releaseReservations();
+        consumedQueues.releaseReservations();
     }
 
     /**
@@ -300,7 +300,7 @@ public final class BrokerConnection {
      */
     void close(boolean isOrderly) {
         socket.detach();
-        attachments.onConnectionClosing(isOrderly);
+        consumedQueues.onConnectionClosing(isOrderly);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             releaseSession(session, isOrderly ? RequeueReason.UNSEEN : RequeueReason.LOST);
             if (isOrderly) {

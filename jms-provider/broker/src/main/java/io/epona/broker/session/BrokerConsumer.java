@@ -131,7 +131,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             QueueEntryFilter filter) {
         static ConsumerSource of(NonDurableSubscription subscription) {
             return new ConsumerSource(
-                    subscription.queue(), subscription, subscription.terms().selector(), null);
+                    subscription.queue(), subscription, subscription.definition().selector(), null);
         }
     }
 
@@ -144,7 +144,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         if (subscription != null) {
             backpressure.onAcknowledged(queue(), alone);
         }
-        if (connection.peer() == null) {
+        if (connection.clientSocket() == null) {
             return;
         }
         acknowledgedNs = connection.lastReadNs();
@@ -245,7 +245,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     boolean isSharing() {
         boolean isOwn = subscription == null
                 ? TemporaryDestinations.isTemporary(queue().name())
-                : !subscription.terms().isShared();
+                : !subscription.definition().isShared();
         return !isOwn;
     }
 
@@ -399,17 +399,17 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     @Override
     public boolean isWritable() {
-        ClientSocket peer = connection.peer();
-        return peer != null
+        ClientSocket socket = connection.clientSocket();
+        return socket != null
                 && generation == connection.generation()
                 && generation != refusedGeneration
-                && peer.isWritable(session.number());
+                && socket.isWritable(session.number());
     }
 
     @Override
     public boolean admits(QueueEntryChunk chunk, int index) {
         int length = chunk.length(index);
-        if (length <= Protocol.LARGE_FRAME_LENGTH || connection.peer().admitsLarge(chunk.number(index), length)) {
+        if (length <= Protocol.LARGE_FRAME_LENGTH || connection.clientSocket().admitsLarge(chunk.number(index), length)) {
             return true;
         }
         refusedGeneration = generation;
@@ -433,7 +433,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         if (!connection.supportsCompression()) {
             consumer.chargeBytes(message.decompress());
         }
-        frames.delivery(connection.peer(), number, deliveryId, chunk, index, message, batchKey);
+        frames.delivery(connection.clientSocket(), number, deliveryId, chunk, index, message, batchKey);
     }
 
     /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */
@@ -450,10 +450,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return text.append(" connection=").append(connection.id()).toString();
     }
 
-    void audit(ReferenceCountCheck audit) {
+    void audit(ReferenceCountCheck check) {
         if (!isClosed) {
-            audit.addConsumer(queue());
+            check.addConsumer(queue());
         }
-        consumer.forEachInFlight(audit::addInFlight);
+        consumer.forEachInFlight(check::addInFlight);
     }
 }

@@ -15,17 +15,17 @@ public final class BrokerConsumerRegistry {
 
     private final BrokerConnection connection;
     private final AllConnectionsTotals totals;
-    private final ConsumedQueueRecorder attachments;
+    private final ConsumedQueueRecorder consumedQueues;
     private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
 
     /** The number of open consumers of each durable queue. */
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
     BrokerConsumerRegistry(
-            BrokerConnection connection, AllConnectionsTotals totals, ConsumedQueueRecorder attachments) {
+            BrokerConnection connection, AllConnectionsTotals totals, ConsumedQueueRecorder consumedQueues) {
         this.connection = connection;
         this.totals = totals;
-        this.attachments = attachments;
+        this.consumedQueues = consumedQueues;
     }
 
     int count() {
@@ -59,7 +59,7 @@ public final class BrokerConsumerRegistry {
         MessageQueue queue = consumer.queue();
         if (queue.isDurable()) {
             consumersByQueue.incrementAndGet(queue.number());
-            attachments.attach(queue, isResumed);
+            consumedQueues.attach(queue, isResumed);
         }
     }
 
@@ -89,7 +89,7 @@ public final class BrokerConsumerRegistry {
         BrokerConsumer loaded = new BrokerConsumer(session, connection, number, source);
         register(loaded);
         if (loaded.queue().isDurable()) {
-            attachments.addHolder(loaded.queue());
+            consumedQueues.addHolder(loaded.queue());
         }
         return loaded;
     }
@@ -102,7 +102,7 @@ public final class BrokerConsumerRegistry {
             }
         }
         removeIfSettled(consumer);
-        attachments.recordDetachments();
+        consumedQueues.recordDetachments();
     }
 
     /**
@@ -119,7 +119,7 @@ public final class BrokerConsumerRegistry {
         close(consumer, Long.MAX_VALUE);
         consumer.requeueAll(isSeen ? RequeueReason.DELIVERED : reason);
         removeIfSettled(consumer);
-        attachments.recordDetachments();
+        consumedQueues.recordDetachments();
     }
 
     /**
@@ -138,7 +138,7 @@ public final class BrokerConsumerRegistry {
                 removeIfSettled(consumer);
             }
         }
-        attachments.recordDetachments();
+        consumedQueues.recordDetachments();
         return wasOpen;
     }
 
@@ -154,7 +154,7 @@ public final class BrokerConsumerRegistry {
             boolean wasThere = consumers.remove(consumer.number()) != null;
             totals.addConsumers(wasThere ? -1 : 0);
             if (wasThere && queue.isDurable()) {
-                attachments.removeHolder(queue);
+                consumedQueues.removeHolder(queue);
             }
         }
     }
@@ -182,7 +182,7 @@ public final class BrokerConsumerRegistry {
                 closeAndRequeue(consumer, RequeueReason.UNSEEN);
             } else {
                 consumer.claims().onResumeComplete();
-                attachments.attachAfterResume(consumer.queue());
+                consumedQueues.attachAfterResume(consumer.queue());
             }
         }
     }

@@ -43,46 +43,46 @@ public final class BrokerSendPipeline {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerSendPipeline.class);
 
     private final SendingConnectionIdentity sender;
-    private final ConnectionAuthorizer permissions;
+    private final ConnectionAuthorizer authorizer;
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
-    private final SendCapacityCheck admission;
+    private final SendCapacityCheck capacity;
     private final SessionConfirmationSender confirmer;
-    private final SentMessageRouter publisher;
+    private final SentMessageRouter router;
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
     private final ProducerThrottle throttle;
     private final ConsumerBackpressure backpressure;
-    private final DeliveryStatistics traffic;
+    private final DeliveryStatistics statistics;
 
     /** The destination of the previous send, already authorized; null if there is none. */
-    private SendDestination lastTarget;
+    private SendDestination lastDestination;
 
     BrokerSendPipeline(
             SendingConnectionIdentity sender,
-            ConnectionAuthorizer permissions,
+            ConnectionAuthorizer authorizer,
             TransactionSendBuffer transaction,
             ProducerCredit credit,
             BlockedSendQueue blocked,
-            SendCapacityCheck admission,
+            SendCapacityCheck capacity,
             SessionConfirmationSender confirmer,
-            SentMessageRouter publisher,
+            SentMessageRouter router,
             JournalEffectWriter effects,
             InMemoryMessageStore memory,
             FlowControl flow,
-            DeliveryStatistics traffic) {
+            DeliveryStatistics statistics) {
         this.sender = sender;
-        this.permissions = permissions;
+        this.authorizer = authorizer;
         this.transaction = transaction;
         this.credit = credit;
         this.blocked = blocked;
-        this.admission = admission;
+        this.capacity = capacity;
         this.confirmer = confirmer;
-        this.publisher = publisher;
+        this.router = router;
         this.effects = effects;
         this.memory = memory;
-        this.traffic = traffic;
+        this.statistics = statistics;
         this.throttle = flow.throttle();
         this.backpressure = flow.backpressure();
     }
@@ -110,7 +110,7 @@ public final class BrokerSendPipeline {
     }
 
     private boolean isForLastTarget(StoredMessage message) {
-        return lastTarget != null && message.isIntact() && publisher.isFor(lastTarget, message);
+        return lastDestination != null && message.isIntact() && router.isFor(lastDestination, message);
     }
 
     /**
@@ -119,8 +119,8 @@ public final class BrokerSendPipeline {
      */
     private boolean isRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
         if (mode == SendMode.UNCONFIRMED
-                || lastTarget == null
-                || lastTarget.sendGate() != null
+                || lastDestination == null
+                || lastDestination.sendGate() != null
                 || !blocked.isEmpty()
                 || mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)
                 || throttle.isDiskFull()) {
@@ -133,14 +133,14 @@ public final class BrokerSendPipeline {
             if (!credit.covers(length)
                     || !message.isIntact()
                     || !hasValidCompression(message)
-                    || !publisher.isFor(lastTarget, message)
-                    || level != null && publisher.levelOf(message) != level) {
+                    || !router.isFor(lastDestination, message)
+                    || level != null && router.levelOf(message) != level) {
                 return false;
             }
-            level = publisher.levelOf(message);
+            level = router.levelOf(message);
             length += message.length();
         }
-        return admission.hasRoomFor(mode, lastTarget, messages.size() - from, length);
+        return capacity.hasRoomFor(mode, lastDestination, messages.size() - from, length);
     }
 
     /** @return false if the message was dropped */
@@ -154,7 +154,7 @@ public final class BrokerSendPipeline {
                     ErrorCode.MALFORMED_FRAME,
                     "compressed message declares an invalid length, or compression is not accepted yet: length="
                             + message.length() + " limit=" + Protocol.MAX_MESSAGE_LENGTH + " effectsVersion="
-                            + effects.format().active());
+                            + effects.versions().active());
         }
         return true;
     }
@@ -166,13 +166,13 @@ public final class BrokerSendPipeline {
             credit.use(messages.get(i).length());
             length += messages.get(i).length();
         }
-        if (!blocked.isEmpty() && !admission.tryChargeBlockedSend()) {
+        if (!blocked.isEmpty() && !capacity.tryChargeBlockedSend()) {
             blocked.rejectAllBlocked();
         }
         DestinationSendGate gate = blocked.isEmpty() ? trySend(sequence, mode, messages, from, to, length) : null;
         if (gate != null || !blocked.isEmpty()) {
             assert to == from + 1 : "a run of several messages is blocked";
-            publisher.requireWellFormed(messages.get(from));
+            router.requireWellFormed(messages.get(from));
             blocked.add(new BlockedSend(sequence, mode, memory.store(messages.get(from))), gate);
         }
     }
@@ -195,21 +195,21 @@ public final class BrokerSendPipeline {
                 throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
             // 1. Authorize.
-            SendDestination target = publisher.route(first, lastTarget, permissions);
-            lastTarget = target;
+            SendDestination destination = router.route(first, lastDestination, authorizer);
+            lastDestination = destination;
             // 2. Admit: check the disk and the heap, then the destination's own limits.
-            admission.admit(mode, target, to - from, length);
-            if (mode == SendMode.CONFIRMED && mustWait(target.sendGate())) {
-                return target.sendGate();
+            capacity.admit(mode, destination, to - from, length);
+            if (mode == SendMode.CONFIRMED && mustWait(destination.sendGate())) {
+                return destination.sendGate();
             }
             // 3. Append. The credit of a confirmed send returns with its confirmation.
             if (mode == SendMode.CONFIRMED) {
-                appendAndConfirm(target, sequence, messages, from, to, length);
+                appendAndConfirm(destination, sequence, messages, from, to, length);
                 return null;
             } else if (mode == SendMode.TRANSACTED) {
-                addToTransaction(target, messages, from, to, length);
+                addToTransaction(destination, messages, from, to, length);
             } else {
-                publishUnconfirmed(target, first);
+                publishUnconfirmed(destination, first);
             }
         } catch (RequestRejectedException e) {
             // Even a run of several: the disk may have filled up since it was chosen.
@@ -236,14 +236,14 @@ public final class BrokerSendPipeline {
 
     /** Appends a run, and confirms it once the append has reached the run's durability level. */
     private void appendAndConfirm(
-            SendDestination target, long sequence, List<StoredMessage> messages, int from, int to, int length) {
+            SendDestination destination, long sequence, List<StoredMessage> messages, int from, int to, int length) {
         confirmer.recordDeferredRejections();
-        try (WriteDurabilityScope scope = effects.require(publisher.levelOf(messages.get(from)))) {
+        try (WriteDurabilityScope scope = effects.require(router.levelOf(messages.get(from)))) {
             long before = effects.lastPosition();
             long last = sequence + (to - from) - 1;
             ProducerSequence origin = new ProducerSequence(confirmer.producerId(), sequence);
-            boolean areStored = publisher.publishAll(target, messages, from, to, sender, origin, true);
-            backpressure.onAccepted(credit, publisher.lastQueues(target), length);
+            boolean areStored = router.publishAll(destination, messages, from, to, sender, origin, true);
+            backpressure.onAccepted(credit, router.lastQueues(destination), length);
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, length, to - from);
             if (!areStored) {
@@ -253,22 +253,22 @@ public final class BrokerSendPipeline {
     }
 
     /** The commit publishes and confirms the messages. */
-    private void addToTransaction(SendDestination target, List<StoredMessage> messages, int from, int to, int length) {
+    private void addToTransaction(SendDestination destination, List<StoredMessage> messages, int from, int to, int length) {
         for (int i = from; i < to; i++) {
-            transaction.add(target, messages.get(i));
+            transaction.add(destination, messages.get(i));
         }
-        backpressure.onAccepted(credit, target.queues(), length);
+        backpressure.onAccepted(credit, destination.queues(), length);
     }
 
-    private void publishUnconfirmed(SendDestination target, StoredMessage message) {
-        DestinationSendGate gate = target.sendGate();
+    private void publishUnconfirmed(SendDestination destination, StoredMessage message) {
+        DestinationSendGate gate = destination.sendGate();
         boolean isOverLimit = gate != null && !gate.hasRoom();
-        publisher.publish(target, message, sender, null, true);
+        router.publish(destination, message, sender, null, true);
         if (isOverLimit) {
             gate.onOverrun();
             backpressure.onAcceptedOverLimit(credit, gate, message.length());
         } else {
-            backpressure.onAcceptedUnconfirmed(credit, publisher.lastQueues(target), message.length());
+            backpressure.onAcceptedUnconfirmed(credit, router.lastQueues(destination), message.length());
         }
     }
 
@@ -283,9 +283,9 @@ public final class BrokerSendPipeline {
         } else if (mode == SendMode.CONFIRMED) {
             confirmer.reject(sequence, reason.code(), reason.getMessage());
         } else if (mode == SendMode.UNCONFIRMED) {
-            publisher.logRejection(sender.name(), reason);
-        } else if (reason.code() == ErrorCode.INVALID_DESTINATION && publisher.isForTemporary(message)) {
-            publisher.logRejection(sender.name(), reason);
+            router.logRejection(sender.name(), reason);
+        } else if (reason.code() == ErrorCode.INVALID_DESTINATION && router.isForTemporary(message)) {
+            router.logRejection(sender.name(), reason);
             transaction.addDropped();
         } else {
             transaction.addRejected(reason.code(), reason.getMessage());
@@ -295,16 +295,16 @@ public final class BrokerSendPipeline {
     /** Checks the declared length only: decompressing every message would cost the event loop too much. */
     private boolean hasValidCompression(StoredMessage message) {
         return !MessageCompression.isCompressed(message.buffer(), message.offset(), message.length())
-                || effects.format().allows(EffectsSchemaVersions.COMPRESSION)
+                || effects.versions().allows(EffectsSchemaVersions.COMPRESSION)
                         && MessageCompression.hasValidLength(message.buffer(), message.offset(), message.length());
     }
 
     /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */
     void onPermissionsChanged() {
-        lastTarget = null;
-        transaction.targets().forEach(target -> {
+        lastDestination = null;
+        transaction.targets().forEach(destination -> {
             try {
-                permissions.checkSend(target.nameText(), target.isQueue());
+                authorizer.checkSend(destination.nameText(), destination.isQueue());
             } catch (RequestRejectedException e) {
                 transaction.addRejected(e.code(), e.getMessage());
             }
@@ -313,7 +313,7 @@ public final class BrokerSendPipeline {
 
     /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */
     void requireConfirmationsNearLimit() {
-        if (admission.isNearLimit(lastTarget)) {
+        if (capacity.isNearLimit(lastDestination)) {
             confirmer.requireConfirmations();
         }
     }
@@ -324,7 +324,7 @@ public final class BrokerSendPipeline {
      * that the following ones are not lost with it.
      */
     private void rejectCorrupt(long sequence, SendMode mode, StoredMessage message) {
-        traffic.onDamagedInTransit();
+        statistics.onDamagedInTransit();
         if (mode != SendMode.UNCONFIRMED) {
             // The client counts attempts by this text, so it must not vary with the damage.
             throw new ProtocolViolationException(
@@ -374,8 +374,8 @@ public final class BrokerSendPipeline {
         }
 
         @Override
-        public void audit(ReferenceCountCheck audit) {
-            audit.addSlot(slot);
+        public void audit(ReferenceCountCheck check) {
+            check.addSlot(slot);
         }
     }
 }

@@ -20,7 +20,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
     private final DeliveryScheduler deliveries;
     private final XaBranchAssociations branches;
     private final Supplier<TransactionSendBuffer> transactions;
-    private final ResponsesAwaitingDurability confirmations;
+    private final ResponsesAwaitingDurability awaitingDurability;
     private final BrokerFrameEncoder frames;
 
     /** @param transactions creates the send buffer of a session */
@@ -30,14 +30,14 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
             DeliveryScheduler deliveries,
             XaBranchAssociations branches,
             Supplier<TransactionSendBuffer> transactions,
-            ResponsesAwaitingDurability confirmations,
+            ResponsesAwaitingDurability awaitingDurability,
             BrokerFrameEncoder frames) {
         this.state = state;
         this.flow = flow;
         this.deliveries = deliveries;
         this.branches = branches;
         this.transactions = transactions;
-        this.confirmations = confirmations;
+        this.awaitingDurability = awaitingDurability;
         this.frames = frames;
     }
 
@@ -46,7 +46,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
         JournalEffectWriter effects = state.effects();
         TransactionSendBuffer transaction = transactions.get();
         ProducerCredit credit =
-                flow.newCredit(bytes -> connection.write(peer -> frames.producerCredit(peer, number, bytes)));
+                flow.newCredit(bytes -> connection.write(socket -> frames.producerCredit(socket, number, bytes)));
         BlockedSendQueue blocked = flow.newBlockedSendQueue();
         SessionConfirmationSender confirmer = new SessionConfirmationSender(
                 connection.socket(),
@@ -55,21 +55,21 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 producerId,
                 credit,
                 effects,
-                state.producers(),
-                confirmations,
+                state.duplicateDetector(),
+                awaitingDurability,
                 frames);
         SessionAcknowledger acknowledger =
                 new SessionAcknowledger(connection.consumers(), confirmer, effects, deliveries.removal());
         SendCapacityCheck capacity = new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged);
         BrokerSendPipeline sendPipeline = new BrokerSendPipeline(
                 connection.sender(),
-                connection.permissions(),
+                connection.authorizer(),
                 transaction,
                 credit,
                 blocked,
                 capacity,
                 confirmer,
-                state.publisher(),
+                state.router(),
                 effects,
                 state.memory(),
                 flow,

@@ -45,12 +45,12 @@ public final class ConnectionDetailReport implements Report {
             blockedSessions += session.blocked().isEmpty() ? 0 : 1;
             uncommittedSends += session.transaction().sendCount();
         }
-        ClientSocket peer = connection.peer();
+        ClientSocket socket = connection.clientSocket();
         List<Object> cells = new ArrayList<>(ConnectionReport.cells(connection));
         cells.addAll(List.of(
                 (long) connection.protocolVersion(),
                 connection.generation() - 1L,
-                peer == null ? "" : String.join(", ", peer.certificateNames()),
+                socket == null ? "" : String.join(", ", socket.certificateNames()),
                 (long) connection.temporaries().size(),
                 blockedSessions,
                 uncommittedSends));

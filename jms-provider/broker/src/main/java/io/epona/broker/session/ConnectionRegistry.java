@@ -107,13 +107,13 @@ public final class ConnectionRegistry implements JournaledState {
      * @param name the name that the client gave the connection
      */
     public AdmittedConnection admit(
-            ClientSocket peer, User user, ConnectionId id, String clientId, String name, boolean isResuming)
+            ClientSocket clientSocket, User user, ConnectionId id, String clientId, String name, boolean isResuming)
             throws RequestRejectedException {
         BrokerConnection known = byId.get(id);
         if (known != null && known.user() != user) {
             throw new RequestRejectedException(ErrorCode.AUTHENTICATION_FAILED, "connection belongs to another user");
         }
-        if (!peer.isWithinSocketBudget(AllConnectionsTotals.isAdministrator(user, peer))) {
+        if (!clientSocket.isWithinSocketBudget(AllConnectionsTotals.isAdministrator(user, clientSocket))) {
             throw new RequestRejectedException(
                     ErrorCode.TOO_MANY_CONNECTIONS,
                     "too many sockets for the open file limit or the heap: budget="
@@ -129,7 +129,7 @@ public final class ConnectionRegistry implements JournaledState {
         }
         if (known == null) {
             checkRoom();
-            totals.admitConnection(user, peer);
+            totals.admitConnection(user, clientSocket);
             freeClientId(clientId);
             BrokerConnection connection = newConnection(user, id, clientId);
             byId.put(id, connection);
@@ -137,11 +137,11 @@ public final class ConnectionRegistry implements JournaledState {
             if (!clientId.isEmpty()) {
                 byClientId.put(clientId, connection);
             }
-            connection.attach(peer, name, isResuming);
+            connection.attach(clientSocket, name, isResuming);
             return new AdmittedConnection(connection, false);
         }
         dropPreviousSocket(known);
-        known.attach(peer, name, isResuming);
+        known.attach(clientSocket, name, isResuming);
         return new AdmittedConnection(known, true);
     }
 
@@ -170,11 +170,11 @@ public final class ConnectionRegistry implements JournaledState {
     private void freeClientId(String clientId) throws RequestRejectedException {
         BrokerConnection holder = byClientId.get(clientId);
         if (holder != null) {
-            if (holder.peer() != null) {
+            if (holder.clientSocket() != null) {
                 throw new RequestRejectedException(
                         ErrorCode.CLIENT_ID_IN_USE,
                         "client id in use: clientId=" + clientId + " by="
-                                + holder.peer().remoteAddress());
+                                + holder.clientSocket().remoteAddress());
             }
             closeAndRemove(holder, false);
         }
@@ -190,15 +190,15 @@ public final class ConnectionRegistry implements JournaledState {
 
     /** Reports the reason to the client and closes its socket; does nothing while the connection is detached. */
     private void disconnect(BrokerConnection connection, ErrorCode code, String reason) {
-        connection.write(peer -> {
-            frames.disconnect(peer, code, reason);
-            peer.close();
+        connection.write(clientSocket -> {
+            frames.disconnect(clientSocket, code, reason);
+            clientSocket.close();
         });
     }
 
     /** Closes a connection whose socket has ended or, if the client may resume, detaches it for the grace period. */
-    public void onSocketEnded(BrokerConnection connection, ClientSocket peer, ConnectionEnding ending) {
-        if (connection.peer() != peer) {
+    public void onSocketEnded(BrokerConnection connection, ClientSocket clientSocket, ConnectionEnding ending) {
+        if (connection.clientSocket() != clientSocket) {
             return;
         }
         connection.detach();
@@ -207,12 +207,12 @@ public final class ConnectionRegistry implements JournaledState {
             return;
         }
         int graceMs = settings.resumeGraceMs();
-        LOGGER.info("connection lost: client={} peer={} graceMs={}", connection.name(), peer.remoteAddress(), graceMs);
+        LOGGER.info("connection lost: client={} peer={} graceMs={}", connection.name(), clientSocket.remoteAddress(), graceMs);
         graceTimers.put(connection, loop.schedule(graceMs, () -> abandon(connection)));
     }
 
     private void abandon(BrokerConnection connection) {
-        if (connection.peer() == null && byId.get(connection.id()) == connection) {
+        if (connection.clientSocket() == null && byId.get(connection.id()) == connection) {
             LOGGER.info("connection abandoned after the resume grace period: client={}", connection.name());
             closeAndRemove(connection, false);
         }
@@ -305,7 +305,7 @@ public final class ConnectionRegistry implements JournaledState {
     /** Whether the connection exists and the journal records that it may hold messages of the queue. */
     public boolean isAttached(ConnectionId id, MessageQueue queue) {
         BrokerConnection connection = byId.get(id);
-        return connection != null && connection.attachments().isAttached(queue);
+        return connection != null && connection.consumedQueues().isAttached(queue);
     }
 
     /**
@@ -337,13 +337,13 @@ public final class ConnectionRegistry implements JournaledState {
     @Override
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
-        byId.values().forEach(connection -> statements.add(connection.attachments()::recordAttachments));
+        byId.values().forEach(connection -> statements.add(connection.consumedQueues()::recordAttachments));
         return statements;
     }
 
     @Override
     public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        byId.values().forEach(connection -> connection.attachments().recordAttachmentsAgain(position));
+        byId.values().forEach(connection -> connection.consumedQueues().recordAttachmentsAgain(position));
         return true;
     }
 
@@ -360,19 +360,19 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /** Adds the references held by sessions and consumers to the audit, and verifies their totals. */
-    public void audit(ReferenceCountCheck audit) {
+    public void audit(ReferenceCountCheck check) {
         long sessionCount = 0;
         long consumerCount = 0;
         for (BrokerConnection connection : byId.values()) {
             for (BrokerSession session : connection.sessions()) {
-                session.transaction().audit(audit);
-                session.blocked().audit(audit);
-                session.consumers().values().forEach(consumer -> consumer.audit(audit));
+                session.transaction().audit(check);
+                session.blocked().audit(check);
+                session.consumers().values().forEach(consumer -> consumer.audit(check));
                 sessionCount++;
                 consumerCount += session.consumers().size();
             }
         }
-        audit.compare("session total differs:", totals.sessions(), sessionCount);
-        audit.compare("consumer total differs:", totals.consumers(), consumerCount);
+        check.compare("session total differs:", totals.sessions(), sessionCount);
+        check.compare("consumer total differs:", totals.consumers(), consumerCount);
     }
 }

@@ -45,7 +45,7 @@ public final class ConnectionReport implements Report {
 
     /** Returns the values of the {@link #COLUMNS}. */
     static List<Object> cells(BrokerConnection connection) {
-        ClientSocket peer = connection.peer();
+        ClientSocket socket = connection.clientSocket();
         return List.of(
                 connection.id().toString(),
                 connection.clientId(),
@@ -54,8 +54,8 @@ public final class ConnectionReport implements Report {
                 connection.sinceMs(),
                 (long) connection.sessions().size(),
                 (long) connection.consumers().count(),
-                peer == null,
-                peer != null && peer.isWritable(),
+                socket == null,
+                socket != null && socket.isWritable(),
                 connection.displayName());
     }
 }

@@ -172,7 +172,7 @@ public final class ConsumerRequestHandler {
             consumer.claims().end();
             respond(connection, consumer, rejected);
         } else if (!rejected.isEmpty()) {
-            responses.frames().heldRefused(connection.peer(), consumer.number(), rejected);
+            responses.frames().heldRefused(connection.clientSocket(), consumer.number(), rejected);
         }
     }
 
@@ -185,7 +185,7 @@ public final class ConsumerRequestHandler {
         MessageQueue queue = consumer.queue();
         boolean isPlain = queue.fullName().subscription().isEmpty();
         if (isPlain && queue.messageCount() == 0 && consumer.session().isOpenConfirmed()) {
-            sendOpened(connection.peer(), consumer, rejected);
+            sendOpened(connection.clientSocket(), consumer, rejected);
             responses.afterResponseWhenDurable(() -> {
                 if (connection.generation() == generation) {
                     consumer.activate();
@@ -193,20 +193,20 @@ public final class ConsumerRequestHandler {
             });
             return;
         }
-        consumer.session().afterDurable(peer -> {
+        consumer.session().afterDurable(socket -> {
             // After a resume the client reopens the consumer.
             if (connection.generation() == generation) {
-                sendOpened(peer, consumer, rejected);
+                sendOpened(socket, consumer, rejected);
                 consumer.activate();
             }
         });
     }
 
-    private void sendOpened(ClientSocket peer, BrokerConsumer consumer, LongArrayList rejected) {
+    private void sendOpened(ClientSocket socket, BrokerConsumer consumer, LongArrayList rejected) {
         ResumedDeliveryClaims holding = consumer.claims();
         responses
                 .frames()
-                .consumerOpened(peer, holding.request(), consumer.number(), holding.hasReservationEnded(), rejected);
+                .consumerOpened(socket, holding.request(), consumer.number(), holding.hasReservationEnded(), rejected);
     }
 
     /**
@@ -282,7 +282,7 @@ public final class ConsumerRequestHandler {
             PermissionScope scope = kind.isTopic()
                     ? PermissionScope.topic(request.destination())
                     : PermissionScope.queue(request.destination());
-            connection.permissions().require(Permission.RECEIVE, scope);
+            connection.authorizer().require(Permission.RECEIVE, scope);
         }
         return selector;
     }
@@ -293,7 +293,7 @@ public final class ConsumerRequestHandler {
         ConsumerKind kind = request.kind();
         if (!kind.isTopic()) {
             requireNow(request);
-            MessageQueue queue = destinations.queue(request.destination(), connection.permissions());
+            MessageQueue queue = destinations.queue(request.destination(), connection.authorizer());
             return new BrokerConsumer.ConsumerSource(queue, null, selector, deliveries.filter(selector));
         }
         if (kind.isDurable()) {
@@ -312,9 +312,9 @@ public final class ConsumerRequestHandler {
     /** A wildcard needs no permission to be created, but it is stored like a topic. */
     private Topic topic(BrokerConnection connection, String name) throws RequestRejectedException {
         if (NamePattern.isPattern(name) && destinations.findTopic(name) == null) {
-            connection.permissions().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
+            connection.authorizer().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
-        return destinations.topic(name, connection.permissions());
+        return destinations.topic(name, connection.authorizer());
     }
 
     private static void requireNow(OpenRequest request) throws RequestRejectedException {
@@ -344,15 +344,15 @@ public final class ConsumerRequestHandler {
                     ErrorCode.INVALID_DESTINATION,
                     "a temporary topic has no durable subscriptions: topic=" + request.destination());
         }
-        if (known != null && known.terms().isShared() != isShared) {
+        if (known != null && known.definition().isShared() != isShared) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_MISMATCH,
                     "durable subscription exists with a different shared flag: " + key.describe() + " shared="
-                            + known.terms().isShared());
+                            + known.definition().isShared());
         }
         boolean isSame = known != null
                 && (request.destination().isEmpty()
-                        || known.terms().isSame(request.destination(), request.selector(), isNoLocal));
+                        || known.definition().isSame(request.destination(), request.selector(), isNoLocal));
         if (known != null && !isSame && !request.kind().mayReplace()) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_MISMATCH,
@@ -364,7 +364,7 @@ public final class ConsumerRequestHandler {
             return known.queue();
         }
         connection
-                .permissions()
+                .authorizer()
                 .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())
                         + ObjectSizeEstimates.ofSelector(request.selector()));
         Topic topic = topic(connection, request.destination());
@@ -404,10 +404,10 @@ public final class ConsumerRequestHandler {
     private static void requireReceive(BrokerConnection connection, DurableSubscription subscription)
             throws RequestRejectedException {
         connection
-                .permissions()
+                .authorizer()
                 .require(
                         Permission.RECEIVE,
-                        PermissionScope.topic(subscription.terms().topic().name()));
+                        PermissionScope.topic(subscription.definition().topic().name()));
     }
 
     /** An in-flight message could not be settled once its subscription is deleted. */

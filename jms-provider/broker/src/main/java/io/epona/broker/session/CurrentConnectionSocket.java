@@ -5,13 +5,13 @@ import java.util.function.Consumer;
 
 /** The socket that currently carries a connection. It is replaced by each resume. Event loop only. */
 final class CurrentConnectionSocket {
-    private ClientSocket peer;
+    private ClientSocket clientSocket;
     private int generation;
     private String address = "";
     private String displayName = "";
 
     void attach(ClientSocket newPeer, String newDisplayName) {
-        peer = newPeer;
+        clientSocket = newPeer;
         generation++;
         // Strip the suffix that numbers the connections on a shared socket.
         address = newPeer.remoteAddress().replaceFirst("^/", "").replaceFirst("#\\d+$", "");
@@ -34,23 +34,23 @@ final class CurrentConnectionSocket {
     }
 
     void detach() {
-        peer = null;
+        clientSocket = null;
     }
 
     /** Returns null while detached. */
-    ClientSocket peer() {
-        return peer;
+    ClientSocket clientSocket() {
+        return clientSocket;
     }
 
     /** Returns when data was last read from the client, by {@link System#nanoTime}; 0 while detached. */
     long lastReadNs() {
-        return peer == null ? 0 : peer.lastReadNs();
+        return clientSocket == null ? 0 : clientSocket.lastReadNs();
     }
 
     /** Writes to the socket; does nothing while detached. */
     void write(Consumer<ClientSocket> writer) {
-        if (peer != null) {
-            writer.accept(peer);
+        if (clientSocket != null) {
+            writer.accept(clientSocket);
         }
     }
 }

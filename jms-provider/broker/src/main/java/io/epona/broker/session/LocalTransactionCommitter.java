@@ -59,9 +59,9 @@ public final class LocalTransactionCommitter {
      * @param ranges the deliveries that the transaction consumed
      */
     public void commit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges) {
-        DestinationSendGate obstacle = blocked.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
-        if (obstacle != null || !blocked.isEmpty()) {
-            blocked.add(new BlockedCommit(this, sequence, sendCount, List.copyOf(ranges)), obstacle);
+        DestinationSendGate destinationSendGate = blocked.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
+        if (destinationSendGate != null || !blocked.isEmpty()) {
+            blocked.add(new BlockedCommit(this, sequence, sendCount, List.copyOf(ranges)), destinationSendGate);
         }
     }
 
@@ -119,8 +119,8 @@ public final class LocalTransactionCommitter {
     }
 
     /** Rolls back a transaction whose commit has waited too long for a full or paused destination. */
-    void onTimeout(long sequence, DestinationSendGate obstacle, long waitedMs) {
+    void onTimeout(long sequence, DestinationSendGate destinationSendGate, long waitedMs) {
         transaction.clear();
-        confirmer.rejectTimedOut(sequence, 0, obstacle, waitedMs);
+        confirmer.rejectTimedOut(sequence, 0, destinationSendGate, waitedMs);
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /** A non-durable subscription, which exists as long as it has an open consumer. */
 final class NonDurableSubscription {
-    private final SubscriptionDefinition terms;
+    private final SubscriptionDefinition definition;
     private final MessageQueue queue;
     private final DeliveryScheduler deliveries;
     private final Runnable onEnd;
@@ -24,8 +24,8 @@ final class NonDurableSubscription {
     private boolean isEnded;
     /** @param onEnd runs after the subscription has been removed from its topic */
     NonDurableSubscription(
-            SubscriptionDefinition terms, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
-        this.terms = terms;
+            SubscriptionDefinition definition, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
+        this.definition = definition;
         this.queue = queue;
         this.deliveries = deliveries;
         this.onEnd = onEnd;
@@ -47,8 +47,8 @@ final class NonDurableSubscription {
         return historyEnd != null;
     }
 
-    SubscriptionDefinition terms() {
-        return terms;
+    SubscriptionDefinition definition() {
+        return definition;
     }
 
     MessageQueue queue() {
@@ -71,7 +71,7 @@ final class NonDurableSubscription {
     /** Ends the subscription if the consumer that has just closed was the last. */
     void onClosed() {
         if (queue.consumerCount() == 0) {
-            terms.topic().remove(queue);
+            definition.topic().remove(queue);
             for (QueueConsumer member : members) {
                 deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RequeueReason.UNSEEN);
             }

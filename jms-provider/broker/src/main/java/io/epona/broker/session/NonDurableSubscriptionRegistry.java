@@ -27,36 +27,36 @@ import java.util.Map;
 final class NonDurableSubscriptionRegistry {
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
-    private final SubscriptionCatchUpCoordinator latecomers;
+    private final SubscriptionCatchUpCoordinator catchUps;
     private final ConsumerBackpressure backpressure;
     private final Map<SubscriptionKey, NonDurableSubscription> shared = new HashMap<>();
 
     NonDurableSubscriptionRegistry(
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
-            SubscriptionCatchUpCoordinator latecomers,
+            SubscriptionCatchUpCoordinator catchUps,
             ConsumerBackpressure backpressure) {
         this.destinations = destinations;
         this.deliveries = deliveries;
-        this.latecomers = latecomers;
+        this.catchUps = catchUps;
         this.backpressure = backpressure;
     }
 
     /**
      * Opens an unshared subscription.
      *
-     * @param past the history to start from; null to start now
+     * @param historyReader the history to start from; null to start now
      */
     NonDurableSubscription open(
             BrokerConnection connection,
             Topic topic,
             MessageSelector selector,
             boolean isNoLocal,
-            MessageHistoryReader past) {
-        SubscriptionFilter admission = new SubscriptionFilter(
+            MessageHistoryReader historyReader) {
+        SubscriptionFilter filter = new SubscriptionFilter(
                 selector, isNoLocal ? sender -> sender.id().equals(connection.id()) : null);
-        SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, false, isNoLocal);
-        return add(QueueName.ofTopic(topic.name()), terms, admission, past, () -> {});
+        SubscriptionDefinition definition = new SubscriptionDefinition(topic, selector, false, isNoLocal);
+        return add(QueueName.ofTopic(topic.name()), definition, filter, historyReader, () -> {});
     }
 
     /**
@@ -74,12 +74,12 @@ final class NonDurableSubscriptionRegistry {
                         ErrorCode.INVALID_DESTINATION,
                         "subscription name is too long: limit=" + Protocol.MAX_NAME_LENGTH);
             }
-            MessageHistoryReader past = latecomers.openHistory(topic, selector, from);
-            SubscriptionDefinition terms = new SubscriptionDefinition(topic, selector, true, false);
+            MessageHistoryReader historyReader = catchUps.openHistory(topic, selector, from);
+            SubscriptionDefinition definition = new SubscriptionDefinition(topic, selector, true, false);
             QueueName name = QueueName.ofSubscription(topic.name(), key.clientId(), key.name());
-            known = add(name, terms, new SubscriptionFilter(selector, null), past, () -> shared.remove(key));
+            known = add(name, definition, new SubscriptionFilter(selector, null), historyReader, () -> shared.remove(key));
             shared.put(key, known);
-        } else if (!known.terms().isSame(topic.name(), SelectorTextParser.text(selector), false)) {
+        } else if (!known.definition().isSame(topic.name(), SelectorTextParser.text(selector), false)) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
                     "shared subscription has consumers with another topic or selector: " + key.describe());
@@ -89,21 +89,21 @@ final class NonDurableSubscriptionRegistry {
 
     private NonDurableSubscription add(
             QueueName name,
-            SubscriptionDefinition terms,
-            SubscriptionFilter admission,
-            MessageHistoryReader past,
+            SubscriptionDefinition definition,
+            SubscriptionFilter filter,
+            MessageHistoryReader historyReader,
             Runnable onEnd) {
         MessageQueue queue = destinations.newVolatileQueue(name);
-        terms.topic().add(queue, admission);
-        NonDurableSubscription subscription = new NonDurableSubscription(terms, queue, deliveries, () -> {
+        definition.topic().add(queue, filter);
+        NonDurableSubscription subscription = new NonDurableSubscription(definition, queue, deliveries, () -> {
             backpressure.removeSubscriber(queue);
             onEnd.run();
         });
-        if (past == null) {
+        if (historyReader == null) {
             backpressure.addSubscriber(queue);
         } else {
             // A subscription that starts with a backlog exerts no backpressure.
-            subscription.startInHistory(latecomers.startCatchUp(queue, terms, past));
+            subscription.startInHistory(catchUps.startCatchUp(queue, definition, historyReader));
         }
         return subscription;
     }

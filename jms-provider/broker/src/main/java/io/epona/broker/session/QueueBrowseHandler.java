@@ -64,9 +64,9 @@ public final class QueueBrowseHandler {
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
         long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
-        QueueIterator walk = new QueueIterator(queue, last, request.priority(), request.afterMessage());
+        QueueIterator iterator = new QueueIterator(queue, last, request.priority(), request.afterMessage());
         int generation = connection.generation();
-        session.afterDurable(peer -> enqueue(connection, generation, request, last, walk, selector));
+        session.afterDurable(socket -> enqueue(connection, generation, request, last, iterator, selector));
     }
 
     private void enqueue(
@@ -74,10 +74,10 @@ public final class QueueBrowseHandler {
             int generation,
             BrowseRequest request,
             long last,
-            QueueIterator walk,
+            QueueIterator iterator,
             MessageSelector selector) {
         Consumer<ClientSocket> answer = present -> responses.readOnly(
-                connection, request.request(), () -> respond(connection, present, request, last, walk, selector));
+                connection, request.request(), () -> respond(connection, present, request, last, iterator, selector));
         pending.add(new Pending(connection, generation, request.session(), answer));
         schedule(0);
     }
@@ -87,17 +87,17 @@ public final class QueueBrowseHandler {
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         if (request.subscription() == null) {
             destinations.temporaries().checkOwner(connection.sender(), request.queue(), true);
-            connection.permissions().require(Permission.BROWSE, PermissionScope.queue(request.queue()));
+            connection.authorizer().require(Permission.BROWSE, PermissionScope.queue(request.queue()));
         }
         return selector;
     }
 
     /** Reading a subscription's messages takes the permission that all other reading from a topic does. */
     private MessageQueue source(BrokerConnection connection, BrowseRequest request) throws RequestRejectedException {
-        ConnectionAuthorizer permissions = connection.permissions();
+        ConnectionAuthorizer authorizer = connection.authorizer();
         return request.subscription() == null
-                ? destinations.queue(request.queue(), permissions)
-                : permissions
+                ? destinations.queue(request.queue(), authorizer)
+                : authorizer
                         .requireSubscription(Permission.RECEIVE, destinations, request.subscription())
                         .queue();
     }
@@ -105,13 +105,13 @@ public final class QueueBrowseHandler {
     private record Pending(BrokerConnection connection, int generation, int session, Consumer<ClientSocket> answer) {
         /** Returns false if the client's socket is not writable. */
         boolean tryAnswer() {
-            ClientSocket peer = connection.peer();
-            if (peer == null || connection.generation() != generation) {
+            ClientSocket socket = connection.clientSocket();
+            if (socket == null || connection.generation() != generation) {
                 return true;
             }
-            boolean isWritable = peer.isWritable(session);
+            boolean isWritable = socket.isWritable(session);
             if (isWritable) {
-                answer.accept(peer);
+                answer.accept(socket);
             }
             return isWritable;
         }
@@ -139,40 +139,40 @@ public final class QueueBrowseHandler {
 
     private void respond(
             BrokerConnection connection,
-            ClientSocket peer,
+            ClientSocket socket,
             BrowseRequest request,
             long last,
-            QueueIterator walk,
+            QueueIterator iterator,
             MessageSelector selector) {
         long bytes = 0;
         int count = 0;
         QueueEntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
-        while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && walk.next(budget)) {
-            if (filter != null && !filter.mayMatch(walk.chunk(), walk.index(), budget)) {
+        while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
+            if (filter != null && !filter.mayMatch(iterator.chunk(), iterator.index(), budget)) {
                 continue;
             }
-            int length = walk.chunk().length(walk.index());
-            if (length > Protocol.LARGE_FRAME_LENGTH && !peer.admitsLarge(walk.number(), length)) {
-                walk.stepBack();
+            int length = iterator.chunk().length(iterator.index());
+            if (length > Protocol.LARGE_FRAME_LENGTH && !socket.admitsLarge(iterator.number(), length)) {
+                iterator.stepBack();
                 if (count == 0) {
                     int generation = connection.generation();
-                    loop.schedule(RETRY_MS, () -> enqueue(connection, generation, request, last, walk, selector));
+                    loop.schedule(RETRY_MS, () -> enqueue(connection, generation, request, last, iterator, selector));
                     return;
                 }
                 break;
             }
             budget.chargeMessage(length, filter == null ? 0 : filter.cost());
-            QueuedMessageReader message = deliveries.readForBrowsing(walk.chunk(), walk.index(), selector);
+            QueuedMessageReader message = deliveries.readForBrowsing(iterator.chunk(), iterator.index(), selector);
             if (message != null) {
                 if (!connection.supportsCompression()) {
                     message.decompress();
                 }
-                responses.frames().browsed(peer, request.request(), request.session(), walk, message);
+                responses.frames().browsed(socket, request.request(), request.session(), iterator, message);
                 count++;
                 bytes += message.length();
             }
         }
-        responses.frames().browseAnswered(peer, request.request(), request.session(), walk, last);
+        responses.frames().browseAnswered(socket, request.request(), request.session(), iterator, last);
     }
 }

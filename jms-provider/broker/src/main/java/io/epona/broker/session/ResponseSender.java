@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 /** Sends responses to clients, either immediately or once everything appended so far is durable. Event loop only. */
 public final class ResponseSender {
     private final BrokerFrameEncoder frames;
-    private final ResponsesAwaitingDurability confirmations;
+    private final ResponsesAwaitingDurability awaitingDurability;
     private final JournalEffectWriter effects;
     private final RequestFailureGuard failureGuard;
 
     public ResponseSender(
-            BrokerFrameEncoder frames, ResponsesAwaitingDurability confirmations, JournalEffectWriter effects) {
+            BrokerFrameEncoder frames, ResponsesAwaitingDurability awaitingDurability, JournalEffectWriter effects) {
         this.frames = frames;
-        this.confirmations = confirmations;
+        this.awaitingDurability = awaitingDurability;
         this.effects = effects;
         this.failureGuard = new RequestFailureGuard(effects);
     }
@@ -43,12 +43,12 @@ public final class ResponseSender {
 
     /** Runs a task once everything appended so far is durable. */
     public void whenDurable(Runnable task) {
-        confirmations.addTask(effects.lastPosition(), task);
+        awaitingDurability.addTask(effects.lastPosition(), task);
     }
 
     /** Like {@link #whenDurable(Runnable)}, for a task that follows a response which the client already has. */
     void afterResponseWhenDurable(Runnable task) {
-        confirmations.addAfterResponse(effects.lastPosition(), task);
+        awaitingDurability.addAfterResponse(effects.lastPosition(), task);
     }
 
     /**
@@ -66,12 +66,12 @@ public final class ResponseSender {
 
     /** Reports success once everything appended so far is durable. */
     public void doneWhenDurable(BrokerConnection connection, long request) {
-        whenDurable(connection, peer -> frames.done(peer, request));
+        whenDurable(connection, socket -> frames.done(socket, request));
     }
 
     /** Reports success immediately. */
     public void done(BrokerConnection connection, long request) {
-        connection.write(peer -> frames.done(peer, request));
+        connection.write(socket -> frames.done(socket, request));
     }
 
     /** Rejects a request immediately. */
@@ -81,6 +81,6 @@ public final class ResponseSender {
 
     /** Rejects a request immediately. */
     public void reject(BrokerConnection connection, long request, ErrorCode code, String reason) {
-        connection.write(peer -> frames.rejected(peer, request, code, reason));
+        connection.write(socket -> frames.rejected(socket, request, code, reason));
     }
 }

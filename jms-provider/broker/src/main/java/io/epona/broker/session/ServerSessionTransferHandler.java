@@ -9,10 +9,10 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
  * JMS {@code ConnectionConsumer} loads messages into server sessions.
  */
 public final class ServerSessionTransferHandler {
-    private final ResponseSender answers;
+    private final ResponseSender responses;
 
-    public ServerSessionTransferHandler(ResponseSender answers) {
-        this.answers = answers;
+    public ServerSessionTransferHandler(ResponseSender responses) {
+        this.responses = responses;
     }
 
     /** Moves the deliveries from the source consumer to the consumer with the given number in the given session. */
@@ -28,7 +28,7 @@ public final class ServerSessionTransferHandler {
         if (loaded == null) {
             String what = "cannot load deliveries, session or consumer is not available: session=" + session
                     + " consumer=" + number;
-            answers.reject(connection, request, ErrorCode.CLOSED, what);
+            responses.reject(connection, request, ErrorCode.CLOSED, what);
             return;
         }
         // A client that missed the response resends the request, and already knows that it lost the deliveries moved
@@ -39,6 +39,6 @@ public final class ServerSessionTransferHandler {
             loaded.load(source, deliveryIds.getLong(i), i + 1L);
         }
         connection.consumers().removeIfSettled(loaded);
-        answers.done(connection, request);
+        responses.done(connection, request);
     }
 }

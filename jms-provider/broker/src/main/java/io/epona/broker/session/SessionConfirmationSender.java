@@ -22,13 +22,13 @@ import java.util.function.Consumer;
  */
 final class SessionConfirmationSender implements ResponsesAwaitingDurability.Listener {
     private final CurrentConnectionSocket socket;
-    private final AllConnectionsTotals population;
+    private final AllConnectionsTotals totals;
     private final int number;
     private final long producerId;
     private final ProducerCredit credit;
     private final JournalEffectWriter effects;
-    private final DuplicateSendDetector producers;
-    private final ResponsesAwaitingDurability confirmations;
+    private final DuplicateSendDetector duplicateDetector;
+    private final ResponsesAwaitingDurability awaitingDurability;
     private final BrokerFrameEncoder frames;
 
     private long confirmedSequence;
@@ -43,22 +43,22 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     SessionConfirmationSender(
             CurrentConnectionSocket socket,
-            AllConnectionsTotals population,
+            AllConnectionsTotals totals,
             int number,
             long producerId,
             ProducerCredit credit,
             JournalEffectWriter effects,
-            DuplicateSendDetector producers,
-            ResponsesAwaitingDurability confirmations,
+            DuplicateSendDetector duplicateDetector,
+            ResponsesAwaitingDurability awaitingDurability,
             BrokerFrameEncoder frames) {
         this.socket = socket;
-        this.population = population;
+        this.totals = totals;
         this.number = number;
         this.producerId = producerId;
         this.credit = credit;
         this.effects = effects;
-        this.producers = producers;
-        this.confirmations = confirmations;
+        this.duplicateDetector = duplicateDetector;
+        this.awaitingDurability = awaitingDurability;
         this.frames = frames;
     }
 
@@ -73,31 +73,31 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     /** Keeps the producer's sequences while the session is open. */
     void adoptProducer() {
-        producers.adopt(producerId);
+        duplicateDetector.adopt(producerId);
     }
 
     /** Starts the period for which the sequences are retained. */
     void abandonProducer() {
-        producers.abandon(producerId);
+        duplicateDetector.abandon(producerId);
     }
 
     void forgetProducer() {
-        if (producers.forget(producerId)) {
+        if (duplicateDetector.forget(producerId)) {
             effects.producerForgotten(producerId);
         }
     }
 
     /** Reports the outcomes of all sequences so far, once they are durable. */
     void confirmOpen(long request, long creditBytes) {
-        ProducerOutcomes outcomes = producers.outcomes(producerId);
-        afterDurable(peer -> {
-            frames.sessionOpened(peer, request, number, creditBytes, outcomes);
+        ProducerOutcomes outcomes = duplicateDetector.outcomes(producerId);
+        afterDurable(clientSocket -> {
+            frames.sessionOpened(clientSocket, request, number, creditBytes, outcomes);
             openGeneration = socket.generation();
         });
     }
 
     void confirmClose(long request) {
-        afterDurable(peer -> frames.done(peer, request));
+        afterDurable(clientSocket -> frames.done(clientSocket, request));
     }
 
     /** Whether the open has been confirmed to the client on its current socket. */
@@ -107,17 +107,17 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     /** Whether the sequence already has an outcome, which means that the client has resent it. */
     boolean isDuplicate(long sequence) {
-        return sequence <= producers.lastSequence(producerId);
+        return sequence <= duplicateDetector.lastSequence(producerId);
     }
 
     /** Journals the rejections that were deferred. Must precede the producer's next effect. */
     void recordDeferredRejections() {
-        producers.recordPendingRejections(producerId, effects);
+        duplicateDetector.recordPendingRejections(producerId, effects);
     }
 
     /** Confirms the acknowledgements up to a sequence once the journal is durable up to the position. */
     void confirmAcknowledgement(long position, long sequence) {
-        confirmations.addAcknowledge(position, this, sequence);
+        awaitingDurability.addAcknowledge(position, this, sequence);
     }
 
     /**
@@ -130,7 +130,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     /** Like {@link #confirm(long, long, int)}, for this many sends up to the sequence. */
     void confirm(long position, long sequence, int creditBytes, int count) {
         pendingCount++;
-        confirmations.addSends(position, this, sequence, creditBytes, count, socket.lastReadNs());
+        awaitingDurability.addSends(position, this, sequence, creditBytes, count, socket.lastReadNs());
     }
 
     @Override
@@ -143,8 +143,8 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
      * is written before the producer's next effect.
      */
     void rejectUnjournaled(long sequence, ErrorCode code, String text) {
-        producers.rejectUnrecorded(producerId, sequence, code);
-        socket.write(peer -> frames.sendRejected(peer, number, sequence, code, text));
+        duplicateDetector.rejectUnrecorded(producerId, sequence, code);
+        socket.write(clientSocket -> frames.sendRejected(clientSocket, number, sequence, code, text));
     }
 
     /**
@@ -154,21 +154,21 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
      */
     void advance(long sequence, long before) {
         if (effects.lastPosition() == before) {
-            producers.advance(producerId, sequence);
+            duplicateDetector.advance(producerId, sequence);
         } else {
-            producers.advance(producerId, sequence, effects.lastPosition());
+            duplicateDetector.advance(producerId, sequence, effects.lastPosition());
         }
     }
 
     void repeatOutcome(long sequence, int creditBytes) {
-        ErrorCode rejection = producers.rejection(producerId, sequence);
+        ErrorCode rejection = duplicateDetector.rejection(producerId, sequence);
         if (rejection == null) {
             confirm(effects.confirmablePosition(), sequence, creditBytes);
         } else {
             String text = rejection == ErrorCode.OUTCOME_UNKNOWN
                     ? "duplicate of a request whose outcome is forgotten"
                     : "duplicate of a rejected request";
-            afterDurable(peer -> frames.sendRejected(peer, number, sequence, rejection, text));
+            afterDurable(clientSocket -> frames.sendRejected(clientSocket, number, sequence, rejection, text));
             credit.replenish(creditBytes);
         }
     }
@@ -177,8 +177,8 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     void reject(long sequence, ErrorCode code, String text) {
         recordDeferredRejections();
         effects.sequenceRejected(producerId, sequence, code);
-        producers.reject(producerId, sequence, code, effects.lastPosition());
-        afterDurable(peer -> frames.sendRejected(peer, number, sequence, code, text));
+        duplicateDetector.reject(producerId, sequence, code, effects.lastPosition());
+        afterDurable(clientSocket -> frames.sendRejected(clientSocket, number, sequence, code, text));
     }
 
     /**
@@ -188,7 +188,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     void afterDurable(Consumer<ClientSocket> response) {
         int generation = socket.generation();
         pendingCount++;
-        confirmations.addTask(effects.lastPosition(), () -> {
+        awaitingDurability.addTask(effects.lastPosition(), () -> {
             pendingCount--;
             if (socket.generation() == generation) {
                 socket.write(response);
@@ -220,13 +220,13 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     @Override
     public void flush() {
-        ClientSocket peer = socket.peer();
-        if (peer != null && isOpenConfirmed()) {
+        ClientSocket clientSocket = socket.clientSocket();
+        if (clientSocket != null && isOpenConfirmed()) {
             if (isConfirmDue) {
-                frames.sendConfirmed(peer, number, confirmedSequence);
+                frames.sendConfirmed(clientSocket, number, confirmedSequence);
             }
             if (isAcknowledgeDue) {
-                frames.acknowledgeConfirmed(peer, number, acknowledgedSequence);
+                frames.acknowledgeConfirmed(clientSocket, number, acknowledgedSequence);
             }
         }
         isConfirmDue = false;
@@ -235,17 +235,17 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     /** Makes the client wait for the outcome of its next send. On the wire this is a rejection of sequence 0. */
     void requireConfirmations() {
-        socket.write(peer -> frames.sendRejected(peer, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
+        socket.write(clientSocket -> frames.sendRejected(clientSocket, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
     }
 
     /** Rejects a send or commit that has waited too long for a full or paused destination. */
-    void rejectTimedOut(long sequence, int creditBytes, DestinationSendGate obstacle, long waitedMs) {
-        rejectUnjournaled(sequence, ErrorCode.SEND_TIMED_OUT, describe(obstacle) + " waitedMs=" + waitedMs);
+    void rejectTimedOut(long sequence, int creditBytes, DestinationSendGate gate, long waitedMs) {
+        rejectUnjournaled(sequence, ErrorCode.SEND_TIMED_OUT, describe(gate) + " waitedMs=" + waitedMs);
         credit.replenish(creditBytes);
     }
 
     /** Returns the error text for a destination that accepts no messages, naming its slowest consumer. */
-    String describe(DestinationSendGate obstacle) {
-        return obstacle.describe() + population.slowestAt(obstacle.fullQueue());
+    String describe(DestinationSendGate gate) {
+        return gate.describe() + totals.slowestAt(gate.fullQueue());
     }
 }

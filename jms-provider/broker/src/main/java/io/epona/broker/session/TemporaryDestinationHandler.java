@@ -65,7 +65,7 @@ public final class TemporaryDestinationHandler {
 
     private void end(OwnedTemporaryDestination temporary) {
         all().remove(temporary);
-        temporary.target().retire();
+        temporary.sendDestination().retire();
         if (temporary.isQueue()) {
             deliveries.discard(temporary.queue());
         }

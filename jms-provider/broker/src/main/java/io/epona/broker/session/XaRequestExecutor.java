@@ -69,7 +69,7 @@ public final class XaRequestExecutor {
     /** Responds immediately: neither start nor end promises durability. */
     private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult answer) {
         if (request != NO_REQUEST) {
-            connection.write(peer -> frames.branchAnswered(peer, request, session.number(), answer));
+            connection.write(socket -> frames.branchAnswered(socket, request, session.number(), answer));
         }
     }
 
@@ -95,7 +95,7 @@ public final class XaRequestExecutor {
             int generation = connection.generation();
             loop.schedule(RETRY_MS, () -> {
                 // After a resume the client resends the request.
-                if (connection.generation() == generation && connection.peer() != null) {
+                if (connection.generation() == generation && connection.clientSocket() != null) {
                     complete(connection, session, requested);
                 }
             });
@@ -103,17 +103,17 @@ public final class XaRequestExecutor {
         }
         XaBranchResult answer = complete(connection, verb, xid, requested.parts());
         if (isHeuristic(verb)) {
-            connection.permissions().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
+            connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
         }
-        session.afterDurable(peer -> frames.branchAnswered(peer, requested.request(), session.number(), answer));
+        session.afterDurable(socket -> frames.branchAnswered(socket, requested.request(), session.number(), answer));
     }
 
     private XaBranchResult complete(BrokerConnection connection, BranchVerb verb, BranchXid xid, long parts) {
         try {
             if (isHeuristic(verb)) {
-                connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+                connection.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
             } else if (TransactionStatusCheckProtocol.isChecked(xid.getFormatId())) {
-                requireGroupMember(connection.permissions(), verb, xid);
+                requireGroupMember(connection.authorizer(), verb, xid);
             }
             return completion.complete(verb, xid, parts);
         } catch (RequestRejectedException e) {
@@ -125,14 +125,14 @@ public final class XaRequestExecutor {
      * Preparing a checked transaction makes the broker create the group's queue and write to it, and completing one
      * answers the check in that queue. Both therefore require a permission on that queue.
      */
-    private void requireGroupMember(ConnectionAuthorizer permissions, BranchVerb verb, BranchXid xid)
+    private void requireGroupMember(ConnectionAuthorizer authorizer, BranchVerb verb, BranchXid xid)
             throws RequestRejectedException {
         XaBranch branch = branches.store().find(xid);
         if (verb == BranchVerb.PREPARE || branch != null && branch.is(XaBranch.XaBranchState.PREPARED)) {
             PermissionScope queue = PermissionScope.queue(TransactionStatusCheckProtocol.queueOf(
                     new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
-            if (!permissions.has(Permission.SEND, queue)) {
-                permissions.require(Permission.RECEIVE, queue);
+            if (!authorizer.has(Permission.SEND, queue)) {
+                authorizer.require(Permission.RECEIVE, queue);
             }
         }
     }
@@ -145,11 +145,11 @@ public final class XaRequestExecutor {
         responses.readOnly(connection, request, () -> {
             // Any transaction manager may list prepared branches, because it needs them for recovery.
             if (isAll) {
-                connection.permissions().require(Permission.ADMINISTER, PermissionScope.BROKER);
+                connection.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
             List<BranchListingRow> listed = listed(isAll);
-            session.afterDurable(peer -> responses.readOnly(
-                    connection, request, () -> frames.branchesListed(peer, request, session.number(), listed)));
+            session.afterDurable(socket -> responses.readOnly(
+                    connection, request, () -> frames.branchesListed(socket, request, session.number(), listed)));
         });
     }
 

@@ -74,10 +74,10 @@ public final class TransactionSendBuffer {
         this.memoryLimit = settings.limits().transactionMemory(canSpill);
     }
 
-    public void add(SendDestination target, StoredMessage message) {
+    public void add(SendDestination destination, StoredMessage message) {
         sendCount++;
         length += message.length();
-        fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount(target, message) - 1);
+        fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount(destination, message) - 1);
         if (failure == null && large == null && (length > memoryLimit || memory.isFull())) {
             if (canSpill && !throttle.hasRoomFor(length)) {
                 fail(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
@@ -90,17 +90,17 @@ public final class TransactionSendBuffer {
         if (failure != null) {
             return;
         } else if (large != null) {
-            largeStore.store(large, target, message);
+            largeStore.store(large, destination, message);
         } else {
             slots.addLong(memory.store(message));
-            targets.add(target);
+            targets.add(destination);
         }
     }
 
     /** Selectors are evaluated an extra time only when assuming that all match would matter to the heap budget. */
-    private int queueCount(SendDestination target, StoredMessage message) {
-        boolean isExact = target.isSelective() && fanOutBytes > throttle.heap().limit() / EXACT_FAN_OUT_PARTS;
-        return (isExact ? target.selected(message, null, new ArrayList<>()) : target.queues()).size();
+    private int queueCount(SendDestination destination, StoredMessage message) {
+        boolean isExact = destination.isSelective() && fanOutBytes > throttle.heap().limit() / EXACT_FAN_OUT_PARTS;
+        return (isExact ? destination.selected(message, null, new ArrayList<>()) : destination.queues()).size();
     }
 
     /**
@@ -178,7 +178,7 @@ public final class TransactionSendBuffer {
         Set<SendDestination> all = new LinkedHashSet<>(targets);
         if (large != null) {
             large.parts().stream()
-                    .map(LargeTransaction.DestinationSends::target)
+                    .map(LargeTransaction.DestinationSends::sendDestination)
                     .filter(Objects::nonNull)
                     .forEach(all::add);
         }
@@ -306,10 +306,10 @@ public final class TransactionSendBuffer {
     }
 
     /** Adds the references that the sends hold to the audit. */
-    public void audit(ReferenceCountCheck audit) {
-        slots.forEachLong(audit::addSlot);
+    public void audit(ReferenceCountCheck check) {
+        slots.forEachLong(check::addSlot);
         if (large != null) {
-            large.audit(audit);
+            large.audit(check);
         }
     }
 }

@@ -50,10 +50,10 @@ public final class XaBranchWork {
     /**
      * The target and sender of a message.
      *
-     * @param target null if it must be resolved again, as after a restart
+     * @param sendDestination null if it must be resolved again, as after a restart
      * @param sender null until recovery has read who prepared the branch
      */
-    public record XaBranchSend(SendDestination target, SendingConnectionIdentity sender) {}
+    public record XaBranchSend(SendDestination sendDestination, SendingConnectionIdentity sender) {}
 
     /** One session's sends that are in the journal. */
     public record SpilledSends(LargeTransaction transaction, SendingConnectionIdentity sender) {}
@@ -129,8 +129,8 @@ public final class XaBranchWork {
 
     public int sentCount() {
         int count = slots.size();
-        for (SpilledSends large : spilledSends) {
-            count += large.transaction().count();
+        for (SpilledSends spilled : spilledSends) {
+            count += spilled.transaction().count();
         }
         return count;
     }
@@ -143,13 +143,13 @@ public final class XaBranchWork {
     /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
     public SendDestination deletedTarget() {
         for (XaBranchSend send : sends) {
-            if (send.target() != null && send.target().failsTransactions()) {
-                return send.target();
+            if (send.sendDestination() != null && send.sendDestination().failsTransactions()) {
+                return send.sendDestination();
             }
         }
-        for (SpilledSends large : spilledSends) {
-            if (large.transaction().deletedTarget() != null) {
-                return large.transaction().deletedTarget();
+        for (SpilledSends spilled : spilledSends) {
+            if (spilled.transaction().deletedTarget() != null) {
+                return spilled.transaction().deletedTarget();
             }
         }
         return null;
@@ -158,8 +158,8 @@ public final class XaBranchWork {
     /** The closed gate of one of the branch's destinations, or null. */
     public DestinationSendGate closedGate() {
         Set<SendDestination> targets = new LinkedHashSet<>();
-        sends.forEach(send -> targets.add(send.target()));
-        spilledSends.forEach(large -> large.transaction().parts().forEach(part -> targets.add(part.target())));
+        sends.forEach(send -> targets.add(send.sendDestination()));
+        spilledSends.forEach(spilled -> spilled.transaction().parts().forEach(destinationSends -> targets.add(destinationSends.sendDestination())));
         targets.remove(null);
         return DestinationSendGate.firstClosed(targets, consumed::containsKey);
     }
@@ -199,7 +199,7 @@ public final class XaBranchWork {
         }
         slots.clear();
         sends.clear();
-        spilledSends.forEach(large -> transactions.rollBack(large.transaction()));
+        spilledSends.forEach(spilled -> transactions.rollBack(spilled.transaction()));
         spilledSends.clear();
         consumed.clear();
         memoryLength = 0;
@@ -207,17 +207,17 @@ public final class XaBranchWork {
     }
 
     /** Requeues the consumed messages and discards the sends. */
-    public void undo(RedeliveryHandler returns) {
-        consumed().forEach(returns::requeue);
+    public void undo(RedeliveryHandler redelivery) {
+        consumed().forEach(redelivery::requeue);
         clear();
     }
 
-    public void audit(ReferenceCountCheck audit) {
-        slots.forEachLong(audit::addSlot);
-        spilledSends.forEach(large -> large.transaction().audit(audit));
+    public void audit(ReferenceCountCheck check) {
+        slots.forEachLong(check::addSlot);
+        spilledSends.forEach(spilled -> spilled.transaction().audit(check));
         consumed.forEach((queue, messages) -> {
             if (!queue.isDiscarded()) {
-                messages.forEach(audit::addInFlight);
+                messages.forEach(check::addInFlight);
             }
         });
     }

@@ -25,7 +25,7 @@ public enum Permission {
     /** @throws IllegalArgumentException if there is no permission of this name */
     public static Permission named(String label) {
         return Arrays.stream(values())
-                .filter(right -> right.label().equals(label))
+                .filter(permission -> permission.label().equals(label))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no such permission: right=" + label + " allowed="
                         + Arrays.stream(values()).map(Permission::label).collect(Collectors.joining(","))));

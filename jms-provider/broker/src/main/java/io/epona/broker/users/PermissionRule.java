@@ -31,8 +31,8 @@ record PermissionRule(
         }
     }
 
-    boolean appliesTo(Set<String> userRoles, Permission right) {
-        return rights.contains(right) && (roles.contains(EVERYBODY) || !Collections.disjoint(roles, userRoles));
+    boolean appliesTo(Set<String> userRoles, Permission permission) {
+        return rights.contains(permission) && (roles.contains(EVERYBODY) || !Collections.disjoint(roles, userRoles));
     }
 
     /**

@@ -149,9 +149,9 @@ public final class PermissionRules {
     }
 
     /** @param roles the user's roles; empty for an anonymous client */
-    AuthorizationDecision decide(Set<String> roles, Permission right, PermissionScope scope) {
+    AuthorizationDecision decide(Set<String> roles, Permission permission, PermissionScope scope) {
         for (PermissionRule rule : rules) {
-            if (rule.appliesTo(roles, right) && rule.decides(scope)) {
+            if (rule.appliesTo(roles, permission) && rule.decides(scope)) {
                 return rule.decision();
             }
         }
@@ -180,9 +180,9 @@ public final class PermissionRules {
     }
 
     /** Whether the roles have a permission on every possible queue, or topic. */
-    boolean allowsAll(Set<String> roles, Permission right, PermissionScope.Kind kind) {
+    boolean allowsAll(Set<String> roles, Permission permission, PermissionScope.Kind kind) {
         for (PermissionRule rule : rules) {
-            boolean decides = rule.appliesTo(roles, right)
+            boolean decides = rule.appliesTo(roles, permission)
                     && rule.destinations().stream()
                             .filter(place -> place.kind() == kind)
                             .anyMatch(place ->
@@ -198,10 +198,10 @@ public final class PermissionRules {
      * Whether the roles have a permission on some queue or topic. Errs towards true if only several deny patterns
      * together cover an allow pattern.
      */
-    boolean allowsAny(Set<String> roles, Permission right) {
+    boolean allowsAny(Set<String> roles, Permission permission) {
         List<PermissionRule.DestinationPattern> denied = new ArrayList<>();
         for (PermissionRule rule : rules) {
-            if (!rule.appliesTo(roles, right)) {
+            if (!rule.appliesTo(roles, permission)) {
                 continue;
             }
             if (!rule.isAllowing()) {

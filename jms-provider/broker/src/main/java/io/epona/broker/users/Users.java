@@ -23,16 +23,16 @@ public final class Users {
     private final boolean isConfigured;
     private final boolean isAnonymousAllowed;
     /** Null if there is no permissions file. */
-    private final PermissionRules rights;
+    private final PermissionRules permissionRules;
 
     private final ScramUnknownUserDecoys decoys;
 
-    private Users(Map<String, User> byName, boolean isConfigured, boolean isAnonymousAllowed, PermissionRules rights) {
+    private Users(Map<String, User> byName, boolean isConfigured, boolean isAnonymousAllowed, PermissionRules permissionRules) {
         this.byName = byName;
         this.sorted = byName.values().stream()
                 .sorted(Comparator.comparing(User::name))
                 .toList();
-        this.rights = rights;
+        this.permissionRules = permissionRules;
         this.isConfigured = isConfigured;
         this.isAnonymousAllowed = isAnonymousAllowed;
         // Use the most common iteration count, so that a decoy does not stand out.
@@ -54,15 +54,15 @@ public final class Users {
     /**
      * Returns a configuration with these users.
      *
-     * @param rights null for no rules: then every client may use every destination, and the role {@link User#ADMIN}
+     * @param permissionRules null for no rules: then every client may use every destination, and the role {@link User#ADMIN}
      *     administers
      */
-    public static Users of(Collection<User> users, boolean isAnonymousAllowed, PermissionRules rights) {
+    public static Users of(Collection<User> users, boolean isAnonymousAllowed, PermissionRules permissionRules) {
         return new Users(
                 users.stream().collect(Collectors.toUnmodifiableMap(User::name, Function.identity())),
                 true,
                 isAnonymousAllowed,
-                rights);
+                permissionRules);
     }
 
     /** Whether users are configured. */
@@ -105,7 +105,7 @@ public final class Users {
 
     /** Returns the rules in evaluation order. */
     List<PermissionRule> rules() {
-        return rights == null ? List.of() : rights.rules();
+        return permissionRules == null ? List.of() : permissionRules.rules();
     }
 
     /** Returns a user's password verifier. For an unknown user, returns a decoy that no password matches. */
@@ -119,7 +119,7 @@ public final class Users {
      * first use.
      */
     public boolean hasRights() {
-        return rights != null;
+        return permissionRules != null;
     }
 
     /**
@@ -139,10 +139,10 @@ public final class Users {
      */
     public boolean mayReadAllMessages(User user) {
         Set<String> roles = user == null ? Set.of() : user.roles();
-        return rights == null
+        return permissionRules == null
                 || roles.contains(User.ADMIN)
-                || rights.allowsAll(roles, Permission.BROWSE, PermissionScope.Kind.QUEUE)
-                        && rights.allowsAll(roles, Permission.RECEIVE, PermissionScope.Kind.TOPIC);
+                || permissionRules.allowsAll(roles, Permission.BROWSE, PermissionScope.Kind.QUEUE)
+                        && permissionRules.allowsAll(roles, Permission.RECEIVE, PermissionScope.Kind.TOPIC);
     }
 
     /**
@@ -164,12 +164,12 @@ public final class Users {
      *
      * @param user null for an anonymous client
      */
-    public boolean hasOnAnyDestination(User user, Permission right) {
+    public boolean hasOnAnyDestination(User user, Permission permission) {
         Set<String> roles = user == null ? Set.of() : user.roles();
         // Without rules, and for an admin, the decision does not depend on the scope.
-        return rights == null || roles.contains(User.ADMIN)
-                ? decide(user, right, PermissionScope.BROKER).isAllowed()
-                : rights.allowsAny(roles, right);
+        return permissionRules == null || roles.contains(User.ADMIN)
+                ? decide(user, permission, PermissionScope.BROKER).isAllowed()
+                : permissionRules.allowsAny(roles, permission);
     }
 
     /**
@@ -177,22 +177,22 @@ public final class Users {
      *
      * @param user null for an anonymous client
      */
-    public AuthorizationDecision decide(User user, Permission right, PermissionScope scope) {
+    public AuthorizationDecision decide(User user, Permission permission, PermissionScope scope) {
         if (!isConfigured) {
             return new AuthorizationDecision(true, 0, "users=none");
         } else if (user != null && user.has(User.ADMIN)) {
             return new AuthorizationDecision(true, 0, "role=" + User.ADMIN);
-        } else if (scope.isTemporary() && right != Permission.ADMINISTER) {
+        } else if (scope.isTemporary() && permission != Permission.ADMINISTER) {
             return new AuthorizationDecision(true, 0, "destination is temporary");
-        } else if (rights != null) {
-            return rights.decide(user == null ? Set.of() : user.roles(), right, scope);
+        } else if (permissionRules != null) {
+            return permissionRules.decide(user == null ? Set.of() : user.roles(), permission, scope);
         }
-        boolean needsRole = right == Permission.CREATE || right == Permission.ADMINISTER;
+        boolean needsRole = permission == Permission.CREATE || permission == Permission.ADMINISTER;
         return new AuthorizationDecision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
     }
 
     /** Describes the first deny rule whose pattern is probably mistaken, and so protects nothing; empty if there is none. */
     public String suspectDenial() {
-        return rights == null ? "" : rights.suspectDenial();
+        return permissionRules == null ? "" : permissionRules.suspectDenial();
     }
 }

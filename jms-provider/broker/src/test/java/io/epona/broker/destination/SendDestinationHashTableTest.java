@@ -20,9 +20,9 @@ class SendDestinationHashTableTest {
     }
 
     private void add(String name) {
-        SendDestination target = SendDestination.of(new MessageQueue(1, name, true, work -> {}));
-        table.add(target);
-        expected.put(name, target);
+        SendDestination destination = SendDestination.of(new MessageQueue(1, name, true, work -> {}));
+        table.add(destination);
+        expected.put(name, destination);
     }
 
     @Test

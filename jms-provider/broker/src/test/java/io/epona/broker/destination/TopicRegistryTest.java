@@ -23,9 +23,9 @@ class TopicRegistryTest {
         return topic;
     }
 
-    private MessageQueue subscribe(Topic topic, SubscriptionFilter admission) {
+    private MessageQueue subscribe(Topic topic, SubscriptionFilter filter) {
         MessageQueue queue = new MessageQueue(++lastNumber, topic.name(), true, work -> {});
-        topic.add(queue, admission);
+        topic.add(queue, filter);
         return queue;
     }
 

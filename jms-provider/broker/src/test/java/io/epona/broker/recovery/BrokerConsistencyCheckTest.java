@@ -123,22 +123,22 @@ class BrokerConsistencyCheckTest {
     void shouldFindAnEntryWhoseSlotWasReused() {
         memory.release(slot);
         long next = memory.store(new StoredMessage(body, 0, LENGTH));
-        assertFinds("stale reference to a released memory slot", audit -> audit.addSlot(next));
+        assertFinds("stale reference to a released memory slot", check -> check.addSlot(next));
     }
 
     @Test
     void shouldFindAMessageInFlightThatNobodyHolds() {
         ReclaimedMessageLocks.lockNumber(queue, 1, (locked, index) -> {});
         assertFinds("count of held messages differs: queue=orders");
-        assertEquals(List.of(), audit(audit -> audit.addInFlight(chunk, 0)));
+        assertEquals(List.of(), audit(check -> check.addInFlight(chunk, 0)));
     }
 
     @Test
     void shouldFindAMessageWithTwoHolders() {
         ReclaimedMessageLocks.lockNumber(queue, 1, (locked, index) -> {});
-        assertFinds("message has two holders", audit -> {
-            audit.addInFlight(chunk, 0);
-            audit.addInFlight(chunk, 0);
+        assertFinds("message has two holders", check -> {
+            check.addInFlight(chunk, 0);
+            check.addInFlight(chunk, 0);
         });
     }
 
@@ -152,7 +152,7 @@ class BrokerConsistencyCheckTest {
 
     @Test
     void shouldFindAConsumerThatItsQueueDoesNotCount() {
-        assertFinds("consumer count differs: queue=orders live=0 recomputed=1", audit -> audit.addConsumer(queue));
+        assertFinds("consumer count differs: queue=orders live=0 recomputed=1", check -> check.addConsumer(queue));
     }
 
     @Test

@@ -32,7 +32,7 @@ class MissingOldSegmentsCheckTest {
     private void dropBefore(int version, long position) {
         JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
         effects.open(journal);
-        effects.format().activate(version, effects);
+        effects.versions().activate(version, effects);
         effects.numbersGiven(1, 1);
         ExpectedJournalStart.write(journal, version, position);
     }

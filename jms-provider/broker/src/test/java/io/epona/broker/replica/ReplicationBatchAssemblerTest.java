@@ -10,22 +10,22 @@ import org.junit.jupiter.api.Test;
 
 class ReplicationBatchAssemblerTest {
     private final List<String> batches = new ArrayList<>();
-    private ReplicationBatchAssembler order = new ReplicationBatchAssembler();
+    private ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
 
     private void accept(long term, long sequence, int part, boolean isLast, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);
-        if (order.accept(new Place(term, sequence), part, isLast, buffer, 0, bytes.length)) {
-            byte[] batch = new byte[order.batchLength()];
-            order.batch().getBytes(0, batch);
+        if (assembler.accept(new Place(term, sequence), part, isLast, buffer, 0, bytes.length)) {
+            byte[] batch = new byte[assembler.batchLength()];
+            assembler.batch().getBytes(0, batch);
             batches.add(new String(batch, StandardCharsets.US_ASCII));
         }
     }
 
     @Test
     void shouldSkipDuplicates() {
-        order.onTerm(1);
+        assembler.onTerm(1);
         accept(1, 1, 0, true, "a");
         accept(1, 1, 0, true, "a");
         accept(1, 2, 0, false, "b");
@@ -40,7 +40,7 @@ class ReplicationBatchAssemblerTest {
 
     @Test
     void shouldAcceptNothingAfterAGapUntilItIsFilled() {
-        order.onTerm(1);
+        assembler.onTerm(1);
         accept(1, 2, 0, true, "b");
         accept(1, 1, 1, true, "a");
         accept(1, 1, 0, true, "a");
@@ -51,10 +51,10 @@ class ReplicationBatchAssemblerTest {
 
     @Test
     void shouldAcceptNothingFromALeaderOfAnOldTerm() {
-        order.onTerm(1);
+        assembler.onTerm(1);
         accept(1, 1, 0, true, "a");
         accept(1, 2, 0, false, "half of it");
-        order.onTerm(2);
+        assembler.onTerm(2);
         accept(1, 2, 1, true, "the rest");
         accept(1, 2, 0, true, "late");
         accept(2, 1, 0, true, "b");
@@ -66,12 +66,12 @@ class ReplicationBatchAssemblerTest {
 
     @Test
     void shouldResumeFromAPositionSavedWithinABatch() {
-        order.onTerm(3);
+        assembler.onTerm(3);
         accept(3, 1, 0, true, "a");
         accept(3, 2, 0, false, "b");
-        byte[] saved = order.save();
-        order = new ReplicationBatchAssembler();
-        order.restore(saved);
+        byte[] saved = assembler.save();
+        assembler = new ReplicationBatchAssembler();
+        assembler.restore(saved);
         accept(3, 2, 1, true, "c");
         accept(3, 3, 0, true, "d");
 

@@ -67,7 +67,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     private ModelTestBrokerResponse ask(WireConnection.Request request) {
-        return simulation.repeating(() -> wire.ask(request).result());
+        return simulation.repeating(() -> wire.ask(request).brokerResponse());
     }
 
     private static MessagesHandledDecoder handled(WireConnection.Frame frame) {
@@ -86,7 +86,7 @@ final class WireAdmin implements ModelTestAdminDriver {
 
     @Override
     public ModelTestBrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
-        ModelTestBrokerResponse result = ask(request -> new DeleteDestinationEncoder()
+        ModelTestBrokerResponse response = ask(request -> new DeleteDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .kind(WireMessages.kind(destination))
@@ -99,7 +99,7 @@ final class WireAdmin implements ModelTestAdminDriver {
             simulation.forgetConsumers(consumer -> closed.contains(consumer.id));
             simulation.resumeDisconnected();
         }
-        return result;
+        return response;
     }
 
     @Override
@@ -216,7 +216,7 @@ final class WireAdmin implements ModelTestAdminDriver {
                 .limit());
         WireConnection.Frame begun = simulation.repeating(() -> step.ask(0, 0, false));
         if (begun.error() != null) {
-            return begun.result();
+            return begun.brokerResponse();
         }
         long replay = handled(begun).lastMessage();
         long count = 0;
@@ -298,12 +298,12 @@ final class WireAdmin implements ModelTestAdminDriver {
                 .limit()));
         return frame.error() == null
                 ? new ModelTestBrokerResponse(handled(frame).count(), null)
-                : frame.result();
+                : frame.brokerResponse();
     }
 
     @Override
     public ModelTestBrokerResponse createSchedule(ModelScheduleSpec schedule) {
-        Map<String, String> properties = schedule.labels().properties();
+        Map<String, String> properties = schedule.properties().properties();
         byte[] body = schedule.body().bytes();
         return ask(request -> {
             CreateScheduleEncoder frame = new CreateScheduleEncoder()

@@ -174,12 +174,12 @@ final class WireApplication {
                 .limit());
     }
 
-    void createTemporary(ModelDestinationName address) {
+    void createTemporary(ModelDestinationName destination) {
         wire.ask(request -> new CreateTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
-                        .destinationKind(WireMessages.kind(address))
-                        .destination(address.name())
+                        .destinationKind(WireMessages.kind(destination))
+                        .destination(destination.name())
                         .limit())
                 .accepted();
     }

@@ -89,27 +89,27 @@ final class WireClients implements ModelTestClientDriver {
         WireSession session = session(id);
         boolean isAutomatic = id.mode() == ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE && random().nextBoolean();
         long sequence = isAutomatic ? 0 : session.nextSequence();
-        ModelTestBrokerResponse result = simulation.repeating(
+        ModelTestBrokerResponse response = simulation.repeating(
                 consumed, () -> isAutomatic ? session.acknowledge(consumed) : session.commit(sequence, consumed));
-        if (result.isAccepted()) {
+        if (response.isAccepted()) {
             session.endTransaction();
             simulation.client(id.client()).forget(consumed);
         } else {
             rollBack(id, consumed);
         }
-        return result;
+        return response;
     }
 
     private ModelTestBrokerResponse complete(
             ModelSessionId id, List<ModelTestObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
         WireSession session = session(id);
-        ModelTestBrokerResponse result = simulation.repeating(consumed, () -> {
+        ModelTestBrokerResponse response = simulation.repeating(consumed, () -> {
             session.endBranch(consumed, end);
             return session.complete(session.branch(), verb);
         });
         session.endTransaction();
         simulation.client(id.client()).forget(consumed);
-        return result;
+        return response;
     }
 
     @Override
@@ -140,12 +140,12 @@ final class WireClients implements ModelTestClientDriver {
     @Override
     public ModelTestBrokerResponse decide(String branch, ModelXaBranchDecision decision) {
         WireSession session = simulation.admin().session(ModelSessionId.Mode.XA);
-        ModelTestBrokerResponse result =
+        ModelTestBrokerResponse response =
                 simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
         if (decision == ModelXaBranchDecision.OPERATOR_COMMIT || decision == ModelXaBranchDecision.OPERATOR_ROLLBACK) {
             simulation.repeating(() -> session.complete(branch, BranchVerb.FORGET));
         }
-        return result;
+        return response;
     }
 
     @Override
@@ -157,14 +157,14 @@ final class WireClients implements ModelTestClientDriver {
     public ModelTestBrokerResponse open(ModelConsumerSpec spec) {
         WireApplication client = simulation.client(spec.session().client());
         WireConsumer consumer = new WireConsumer(spec.id(), spec.session(), spec);
-        ModelTestBrokerResponse result = consumer.open(client.wire, false, 0).result();
-        if (result.isAccepted()) {
+        ModelTestBrokerResponse response = consumer.open(client.wire, false, 0).brokerResponse();
+        if (response.isAccepted()) {
             client.consumers.put(spec.id(), consumer);
         }
         if (spec.fromMs() != ModelConsumerSpec.NOW) {
             simulation.broker.idle(BrokerSimulation.CLOCK_CHECK_MS);
         }
-        return result;
+        return response;
     }
 
     @Override
@@ -304,30 +304,30 @@ final class WireClients implements ModelTestClientDriver {
                         .request(request)
                         .subscription(subscription)
                         .limit())
-                .result());
+                .brokerResponse());
     }
 
     @Override
-    public void createTemporary(int client, ModelDestinationName address) {
-        simulation.client(client).createTemporary(address);
-        simulation.client(client).temporaries.add(address);
+    public void createTemporary(int client, ModelDestinationName destination) {
+        simulation.client(client).createTemporary(destination);
+        simulation.client(client).temporaries.add(destination);
     }
 
     @Override
-    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName address) {
+    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName destination) {
         WireConnection wire = simulation.client(client).wire;
-        ModelTestBrokerResponse result = wire.ask(request -> new DeleteTemporaryEncoder()
+        ModelTestBrokerResponse response = wire.ask(request -> new DeleteTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
-                        .destinationKind(WireMessages.kind(address))
-                        .destination(address.name())
+                        .destinationKind(WireMessages.kind(destination))
+                        .destination(destination.name())
                         .limit())
-                .result();
-        if (result.isAccepted()) {
-            simulation.client(client).temporaries.remove(address);
-            simulation.forgetConsumers(consumer -> consumer.spec.destination().equals(address));
+                .brokerResponse();
+        if (response.isAccepted()) {
+            simulation.client(client).temporaries.remove(destination);
+            simulation.forgetConsumers(consumer -> consumer.spec.destination().equals(destination));
         }
-        return result;
+        return response;
     }
 
     @Override

@@ -69,7 +69,7 @@ final class WireConnection {
             return response.code() == 0 ? null : response.code() + " " + response.text();
         }
 
-        ModelTestBrokerResponse result() {
+        ModelTestBrokerResponse brokerResponse() {
             return new ModelTestBrokerResponse(0, error());
         }
 

@@ -24,8 +24,8 @@ import org.agrona.DirectBuffer;
 final class WireMessages {
     private WireMessages() {}
 
-    static DestinationKind kind(ModelDestinationName address) {
-        return address.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+    static DestinationKind kind(ModelDestinationName modelDestinationName) {
+        return modelDestinationName.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE;
     }
 
     static String messageId(ModelMessage message) {
@@ -33,7 +33,7 @@ final class WireMessages {
     }
 
     static byte[] encode(ModelMessage message) {
-        Map<String, String> properties = message.labels().properties();
+        Map<String, String> properties = message.properties().properties();
         properties.put(ModelMessage.ID, message.id());
         byte[] values = encode(properties);
         byte[] body = message.body().bytes();
@@ -51,7 +51,7 @@ final class WireMessages {
                 .hasMessageId(true)
                 .hasBody(true)
                 .delayed(message.deliveryTimeMs() != 0)
-                .grouped(message.labels().group() != null);
+                .grouped(message.properties().group() != null);
         encoder.destination(message.destination().name())
                 .messageId(messageId(message))
                 .correlationId("")

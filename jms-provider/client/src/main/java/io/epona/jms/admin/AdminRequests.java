@@ -51,19 +51,19 @@ final class AdminRequests {
     private static final int PAGE_ROWS = 500;
     private static final int STEP_MESSAGES = 1_000;
 
-    private final ResumableConnection link;
+    private final ResumableConnection resumableConnection;
     private final AdminRequestSender sender;
 
-    AdminRequests(ResumableConnection link, AdminRequestSender sender) {
-        this.link = link;
+    AdminRequests(ResumableConnection resumableConnection, AdminRequestSender sender) {
+        this.resumableConnection = resumableConnection;
         this.sender = sender;
     }
 
     void requireVersion(int version) throws JMSException {
-        if (link.protocolVersion() < version) {
+        if (resumableConnection.protocolVersion() < version) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for this operation: protocolVersion=" + link.protocolVersion() + " wanted="
+                    "broker is too old for this operation: protocolVersion=" + resumableConnection.protocolVersion() + " wanted="
                             + version);
         }
     }
@@ -153,10 +153,10 @@ final class AdminRequests {
     }
 
     void reload() throws JMSException {
-        if (link.protocolVersion() < Protocol.RELOAD_VERSION) {
+        if (resumableConnection.protocolVersion() < Protocol.RELOAD_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to reload, restart it instead: protocolVersion=" + link.protocolVersion());
+                    "broker is too old to reload, restart it instead: protocolVersion=" + resumableConnection.protocolVersion());
         }
         sender.call(
                 "reload",

@@ -30,14 +30,14 @@ public final class EponaAdmin implements AutoCloseable {
     /** The limit that selects all matching messages. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    private final ResumableConnection link;
+    private final ResumableConnection resumableConnection;
     private final ClientSession session;
     private final AdminRequests requests;
 
-    private EponaAdmin(ResumableConnection link, ClientSession session) {
-        this.link = link;
+    private EponaAdmin(ResumableConnection resumableConnection, ClientSession session) {
+        this.resumableConnection = resumableConnection;
         this.session = session;
-        this.requests = new AdminRequests(link, session.administration());
+        this.requests = new AdminRequests(resumableConnection, session.administration());
     }
 
     /** Connects anonymously. */
@@ -53,19 +53,19 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
-        ResumableConnection link = ResumableConnection.connect(
+        ResumableConnection resumableConnection = ResumableConnection.connect(
                 new BrokerUriAndCredentials(parse(uri), Credentials.of(userName, password)), failure -> {
                     // The next call reports the failure.
                 });
         boolean isOpen = false;
         try {
-            link.handshake("");
-            EponaAdmin admin = new EponaAdmin(link, link.openSession(false));
+            resumableConnection.handshake("");
+            EponaAdmin admin = new EponaAdmin(resumableConnection, resumableConnection.openSession(false));
             isOpen = true;
             return admin;
         } finally {
             if (!isOpen) {
-                link.close();
+                resumableConnection.close();
             }
         }
     }
@@ -364,7 +364,7 @@ public final class EponaAdmin implements AutoCloseable {
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
         requests.requireVersion(Protocol.REPLAY_VERSION);
         Objects.requireNonNull(name, "name");
-        return new NamedReplay(requests, link.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
+        return new NamedReplay(requests, resumableConnection.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
     }
 
     /**
@@ -410,6 +410,6 @@ public final class EponaAdmin implements AutoCloseable {
     /** Closes the connection. */
     @Override
     public void close() {
-        link.close();
+        resumableConnection.close();
     }
 }

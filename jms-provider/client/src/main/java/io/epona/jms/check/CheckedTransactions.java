@@ -34,7 +34,7 @@ public final class CheckedTransactions implements AutoCloseable {
     private static final AsyncLogger LOG = AsyncLogger.of(CheckedTransactions.class);
 
     private final CheckSettings settings;
-    private final ResumableConnection link;
+    private final ResumableConnection resumableConnection;
     /** Completes transactions, whichever session or process started them. */
     private final SessionXaBranches branches;
 
@@ -42,11 +42,11 @@ public final class CheckedTransactions implements AutoCloseable {
     /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
-    private CheckedTransactions(CheckSettings settings, ResumableConnection link, XAConnection connection)
+    private CheckedTransactions(CheckSettings settings, ResumableConnection resumableConnection, XAConnection connection)
             throws JMSException {
         this.settings = settings;
-        this.link = link;
-        this.branches = link.openSession(false).branches();
+        this.resumableConnection = resumableConnection;
+        this.branches = resumableConnection.openSession(false).branches();
         this.connection = connection;
     }
 
@@ -58,20 +58,20 @@ public final class CheckedTransactions implements AutoCloseable {
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
         BrokerUriAndCredentials target = new BrokerUriAndCredentials(
                 EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
-        ResumableConnection link = ResumableConnection.connect(
+        ResumableConnection resumableConnection = ResumableConnection.connect(
                 target, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {
-            link.handshake("");
-            if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
+            resumableConnection.handshake("");
+            if (resumableConnection.protocolVersion() < Protocol.START_POSITION_VERSION) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.NOT_SUPPORTED,
-                        "broker is too old for checked transactions: protocolVersion=" + link.protocolVersion());
+                        "broker is too old for checked transactions: protocolVersion=" + resumableConnection.protocolVersion());
             }
             connection = new EponaXAConnectionFactory(settings.uri(), settings.userName(), settings.password())
                     .createXAConnection();
-            CheckedTransactions opened = new CheckedTransactions(settings, link, connection);
+            CheckedTransactions opened = new CheckedTransactions(settings, resumableConnection, connection);
             if (checker != null) {
                 TransactionStatusCheckResponder.listen(connection, settings, checker, opened::decide);
                 connection.start();
@@ -83,7 +83,7 @@ public final class CheckedTransactions implements AutoCloseable {
                 if (connection != null) {
                     connection.close();
                 }
-                link.close();
+                resumableConnection.close();
             }
         }
     }
@@ -188,7 +188,7 @@ public final class CheckedTransactions implements AutoCloseable {
         try {
             connection.close();
         } finally {
-            link.close();
+            resumableConnection.close();
         }
     }
 }

@@ -37,15 +37,15 @@ public final class AdminRequestSender {
 
     private static final int QUOTED_LENGTH = 100;
 
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final RequestsAwaitingResponse requests;
-    private final SessionTransport link;
+    private final SessionTransport transport;
     /** Responses that carry data, by request number. */
     private final Map<Integer, Object> responses = new HashMap<>();
 
-    AdminRequestSender(ClientSessionLock monitor, RequestsAwaitingResponse requests, SessionTransport link) {
-        this.monitor = monitor;
-        this.link = link;
+    AdminRequestSender(ClientSessionLock lock, RequestsAwaitingResponse requests, SessionTransport transport) {
+        this.lock = lock;
+        this.transport = transport;
         this.requests = requests;
     }
 
@@ -98,21 +98,21 @@ public final class AdminRequestSender {
      *
      * @throws JMSException if the broker no longer has the message, or is too old
      */
-    public ConsumerDestinationSpec resolveStartPosition(ConsumerDestinationSpec source) throws JMSException {
-        Beginning beginning = source.options().startPosition();
+    public ConsumerDestinationSpec resolveStartPosition(ConsumerDestinationSpec spec) throws JMSException {
+        Beginning beginning = spec.options().startPosition();
         if (beginning.equals(Beginning.AT_END)) {
-            return source;
+            return spec;
         }
-        return source.from(new Beginning(position(source.kind(), source.destination(), beginning), null));
+        return spec.from(new Beginning(position(spec.kind(), spec.destination(), beginning), null));
     }
 
     /** Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}. */
     public long position(DestinationKind kind, String destination, Beginning beginning) throws JMSException {
-        if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
+        if (transport.protocolVersion() < Protocol.START_POSITION_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old for subscriptions with a start position: protocolVersion="
-                            + link.protocolVersion());
+                            + transport.protocolVersion());
         } else if (beginning.messageId() == null) {
             return beginning.position();
         }
@@ -147,10 +147,10 @@ public final class AdminRequestSender {
 
     /** Whether the broker's log contains the message. Blocks during the search. */
     public boolean isStored(String messageId) throws JMSException {
-        if (link.protocolVersion() < Protocol.START_POSITION_VERSION) {
+        if (transport.protocolVersion() < Protocol.START_POSITION_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to search for messages: protocolVersion=" + link.protocolVersion());
+                    "broker is too old to search for messages: protocolVersion=" + transport.protocolVersion());
         }
         return locate(DestinationKind.NONE, "", messageId).count() != 0;
     }
@@ -194,14 +194,14 @@ public final class AdminRequestSender {
         IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(
                 length,
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH + encoding.encode(number, buffer, offset, header));
-        monitor.lock();
+        lock.lock();
         try {
             RequestsAwaitingResponse.Request request = requests.call(frame, what);
             Object response = responses.remove(request.number());
             request.throwIfRejected();
             return response;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -241,14 +241,14 @@ public final class AdminRequestSender {
     }
 
     void onResponse(int request, Object response) {
-        monitor.lock();
+        lock.lock();
         try {
             if (requests.isPending(request)) {
                 responses.put(request, response);
                 requests.complete(request, null);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

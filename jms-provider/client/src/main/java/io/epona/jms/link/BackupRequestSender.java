@@ -16,22 +16,22 @@ import java.util.List;
 /** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
 public final class BackupRequestSender {
 
-    private final ResumableConnection link;
+    private final ResumableConnection connection;
     private final AdminRequestSender requests;
 
     /** Opens a session, which ends with the connection. */
-    public BackupRequestSender(ResumableConnection link) throws JMSException {
-        this.link = link;
-        this.requests = link.openSession(false).administration();
+    public BackupRequestSender(ResumableConnection connection) throws JMSException {
+        this.connection = connection;
+        this.requests = connection.openSession(false).administration();
     }
 
     /** Takes a snapshot, which the broker keeps until {@link #end} or until it is no longer read. */
     public BackupSnapshot begin() throws JMSException {
-        if (link.protocolVersion() < Protocol.BACKUP_VERSION) {
+        if (connection.protocolVersion() < Protocol.BACKUP_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old for an online backup; upgrade it, or stop it and copy its data directory:"
-                            + " protocolVersion=" + link.protocolVersion());
+                            + " protocolVersion=" + connection.protocolVersion());
         }
         return (BackupSnapshot) requests.call(
                 "begin backup",
@@ -67,7 +67,7 @@ public final class BackupRequestSender {
 
     /** Reports the snapshot time of a backup that is verified and durable. An older broker is not told. */
     public void complete(long timeMs) throws JMSException {
-        if (link.protocolVersion() >= Protocol.BACKUP_COMPLETED_VERSION) {
+        if (connection.protocolVersion() >= Protocol.BACKUP_COMPLETED_VERSION) {
             requests.call(
                     "complete backup",
                     List.of(),

@@ -42,7 +42,7 @@ final class BrokerDialer {
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<ClientErrorCodeAndText> onRoundFailed;
     private final int timeoutMs;
-    private final BrokerAddressRotation targets;
+    private final BrokerAddressRotation brokerAddressRotation;
     private final Set<String> reasons = new LinkedHashSet<>();
     /** The error code for this round: that of a rejection, which retrying may not fix, if there was one. */
     private ErrorCode code = ErrorCode.CONNECT_FAILED;
@@ -90,7 +90,7 @@ final class BrokerDialer {
         this.onConnected = onConnected;
         this.onRoundFailed = onRoundFailed;
         this.timeoutMs = uri.option(UriOption.CONNECT_TIMEOUT_MS);
-        this.targets = new BrokerAddressRotation(uri.hosts());
+        this.brokerAddressRotation = new BrokerAddressRotation(uri.hosts());
     }
 
     void startRound() {
@@ -109,7 +109,7 @@ final class BrokerDialer {
         reasons.clear();
         code = ErrorCode.CONNECT_FAILED;
         isRejected = false;
-        targets.startRound();
+        brokerAddressRotation.startRound();
         startAttempt();
     }
 
@@ -172,7 +172,7 @@ final class BrokerDialer {
 
     /** Whether several nodes may be behind the URI, so that a failed round may only mean that they are electing a leader. */
     boolean mayReachCluster() {
-        return targets.areSeveral() || wasDropped && uri.vmName() == null;
+        return brokerAddressRotation.areSeveral() || wasDropped && uri.vmName() == null;
     }
 
     /** Whether a first connection should be tried again after the round that has just failed. */
@@ -204,23 +204,23 @@ final class BrokerDialer {
     }
 
     private void next() {
-        if (targets.isRoundOver()) {
+        if (brokerAddressRotation.isRoundOver()) {
             stop();
             onRoundFailed.accept(new ClientErrorCodeAndText(code, String.join(", ", reasons)));
             return;
         }
         startAttempt();
         int current = attempt;
-        if (targets.hasAddress()) {
+        if (brokerAddressRotation.hasAddress()) {
             connect(current);
             return;
         }
-        targets.nextHost();
+        brokerAddressRotation.nextHost();
         if (uri.vmName() != null) {
             target = "vm://" + uri.vmName();
             connectInVm(current);
         } else {
-            Host host = targets.host();
+            Host host = brokerAddressRotation.host();
             target = host.name() + ":" + host.port();
             lookups.resolve(host, addresses -> onResolved(current, addresses));
         }
@@ -228,7 +228,7 @@ final class BrokerDialer {
 
     private void onResolved(int current, List<InetSocketAddress> addresses) {
         if (current == attempt) {
-            targets.onResolved(addresses);
+            brokerAddressRotation.onResolved(addresses);
             connect(current);
         }
     }
@@ -248,10 +248,10 @@ final class BrokerDialer {
 
     private void connect(int current) {
         socketKey = new SharedClientSocketPool.SocketKey(
-                targets.nextAddress(),
+                brokerAddressRotation.nextAddress(),
                 uri.tls(),
-                uri.tls() == null ? null : targets.host().name());
-        target = targets.describe();
+                uri.tls() == null ? null : brokerAddressRotation.host().name());
+        target = brokerAddressRotation.describe();
         enqueue(current, true);
     }
 

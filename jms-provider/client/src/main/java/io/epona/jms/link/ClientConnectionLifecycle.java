@@ -33,7 +33,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     private final ClientLoop loop;
     private final ClientPlatform platform;
     private final ClientFrameWriter writer;
-    private final FrameRoutingTable routes;
+    private final FrameRoutingTable routingTable;
     private final TemporaryDestinationRegistry temporaryNames;
     private final InboundFrameRouter router;
     private final Consumer<ClientErrorCodeAndText> onFailure;
@@ -68,7 +68,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
             BrokerUriAndCredentials target,
             SharedClientEventLoop.Lease lease,
             ClientFrameWriter writer,
-            FrameRoutingTable routes,
+            FrameRoutingTable routingTable,
             TemporaryDestinationRegistry temporaryNames,
             Consumer<ClientErrorCodeAndText> onFailure) {
         this.uri = target.uri();
@@ -80,10 +80,10 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         this.loop = lease.loop();
         this.transferDeadlineNs = loop.nowNs();
         this.writer = writer;
-        this.routes = routes;
+        this.routingTable = routingTable;
         this.temporaryNames = temporaryNames;
         this.onFailure = onFailure;
-        router = new InboundFrameRouter(routes, this::checkResumed);
+        router = new InboundFrameRouter(routingTable, this::checkResumed);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new ClientHeartbeats(loop, writer);
@@ -211,7 +211,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         brokerRunId = welcome.brokerRunId();
         from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
         if (protocolVersion >= Protocol.FRAGMENT_VERSION) {
-            from.link().enableFragments(new FrameSessions(routes::sessionOf));
+            from.link().enableFragments(new FrameSessions(routingTable::sessionOf));
         }
         writer.attach(from.link(), protocolVersion, welcome.acceptsCompression() == 1);
         heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
@@ -221,9 +221,9 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         } else {
             reconnects.onWelcomed();
             resuming.clear();
-            resuming.addAll(routes.sessions());
+            resuming.addAll(routingTable.sessions());
             temporaryNames.reopen(writer);
-            routes.sessions().forEach(session -> session.events().onLink(isSameRun));
+            routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
             checkResumed();
         }
     }
@@ -231,11 +231,11 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     @Override
     public void onTransferProgress(int number) {
         extendTransferDeadline();
-        ClientSession session = routes.session(number);
+        ClientSession session = routingTable.session(number);
         if (session != null) {
             session.events().onTransferProgress();
         } else if (number == FrameSessions.CONNECTION) {
-            routes.sessions().forEach(each -> each.events().onTransferProgress());
+            routingTable.sessions().forEach(each -> each.events().onTransferProgress());
         }
     }
 
@@ -260,12 +260,12 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
     }
 
     private boolean isClosed(ClientSession session) {
-        return routes.session(session.number()) != session;
+        return routingTable.session(session.number()) != session;
     }
 
     /** Registers a session, which is opened now or on the next resume. */
     void add(int number, ClientSession session) {
-        routes.add(number, session);
+        routingTable.add(number, session);
         if (failure != null) {
             session.events().onFailure(failure);
         } else if (state == ClientConnectionState.CLOSED) {
@@ -336,7 +336,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         } else {
             moveTo(ClientConnectionState.LOST);
             LOG.warn("connection lost: code={} reason={}", reason.code().label(), reason.text());
-            routes.sessions().forEach(session -> session.events().onLinkLost());
+            routingTable.sessions().forEach(session -> session.events().onLinkLost());
             reconnects.onLost(reason.text());
         }
     }
@@ -345,7 +345,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         if (isFinal(reason)) {
             fail(reason);
         } else if (wasWelcomed) {
-            routes.sessions().forEach(session -> session.events().onLinkLost());
+            routingTable.sessions().forEach(session -> session.events().onLinkLost());
             reconnects.onLost(reason.text());
         } else {
             dialer.fail(reason);
@@ -398,7 +398,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
                 reason.text());
         reconnects.stop();
         endReader();
-        routes.sessions().forEach(session -> session.fail(reason));
+        routingTable.sessions().forEach(session -> session.fail(reason));
         onFailure.accept(reason);
     }
 
@@ -416,7 +416,7 @@ final class ClientConnectionLifecycle implements ClientFrameReader.Owner {
         closed.thenRun(whenClosed);
         reconnects.stop();
         ClientErrorCodeAndText reason = new ClientErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
-        routes.sessions().forEach(session -> session.fail(reason));
+        routingTable.sessions().forEach(session -> session.fail(reason));
         fail(waiting, reason);
         if (reader == null) {
             closed.complete(null);

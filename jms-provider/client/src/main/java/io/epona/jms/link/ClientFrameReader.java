@@ -46,7 +46,7 @@ final class ClientFrameReader implements FrameListener {
     private final InboundFrameRouter router;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     /** Null for a connection without a user. */
-    private ClientScramHandshake authentication;
+    private ClientScramHandshake handshake;
 
     /** Whether a frame of Epona's schema has arrived. */
     private boolean hasReceivedEponaFrame;
@@ -77,7 +77,7 @@ final class ClientFrameReader implements FrameListener {
 
     /** Starts authentication; must be called before anything else. */
     void authenticate(ClientScramHandshake begun) {
-        authentication = begun;
+        handshake = begun;
         writeNow(begun.begin());
     }
 
@@ -142,7 +142,7 @@ final class ClientFrameReader implements FrameListener {
                 // A heartbeat has no content.
             }
             default -> {
-                if (authentication == null || isWelcomed || !dispatchProof(buffer, offset)) {
+                if (handshake == null || isWelcomed || !dispatchProof(buffer, offset)) {
                     dispatchWelcomed(buffer, offset, length);
                 }
             }
@@ -152,13 +152,13 @@ final class ClientFrameReader implements FrameListener {
     private boolean dispatchProof(DirectBuffer buffer, int offset) {
         switch (header.templateId()) {
             case ChallengeDecoder.TEMPLATE_ID ->
-                authentication.onChallenge(
+                handshake.onChallenge(
                         this,
                         new ChallengeDecoder()
                                 .wrapAndApplyHeader(buffer, offset, header)
                                 .serverFirst());
             case AuthenticatedDecoder.TEMPLATE_ID ->
-                authentication.onAuthenticated(
+                handshake.onAuthenticated(
                         this,
                         new AuthenticatedDecoder()
                                 .wrapAndApplyHeader(buffer, offset, header)

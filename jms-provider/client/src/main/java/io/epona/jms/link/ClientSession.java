@@ -35,10 +35,10 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private static final ClientErrorCodeAndText CLOSED =
             new ClientErrorCodeAndText(ErrorCode.CLOSED, "session is closed");
 
-    private final XaSessionTransport link;
+    private final XaSessionTransport transport;
     private final long producerId;
     private final int sessionNumber;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
     private final RequestsAwaitingResponse requests;
@@ -60,53 +60,53 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private boolean isEnded;
 
     ClientSession(
-            XaSessionTransport link,
+            XaSessionTransport transport,
             int sessionNumber,
             EponaUri uri,
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             long producerId,
             boolean isTransacted) {
-        this.link = link;
+        this.transport = transport;
         this.producerId = producerId;
         this.sessionNumber = sessionNumber;
-        this.monitor = monitor;
-        sends = new SendFlowControlWindow(sessionNumber, uri, writer, monitor);
-        requests = new RequestsAwaitingResponse(writer, monitor, () -> link.addRequest(sessionNumber));
+        this.lock = lock;
+        sends = new SendFlowControlWindow(sessionNumber, uri, writer, lock);
+        requests = new RequestsAwaitingResponse(writer, lock, () -> transport.addRequest(sessionNumber));
         consumers = new SessionConsumerSet(writer);
-        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, monitor, consumers);
+        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, lock, consumers);
         transaction = new LocalTransactionState(sends, consumers);
-        flow = new ConsumerFlowControl(writer, consumers.fence());
+        flow = new ConsumerFlowControl(writer, consumers.orderGuard());
         ConsumerOpener consumerOpening =
-                new ConsumerOpener(sessionNumber, uri, writer, monitor, consumers, flow, requests, link::report);
+                new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport::report);
         branches = new SessionXaBranches(
-                sessionNumber, uri, writer, monitor, this, link, sends, consumers, acknowledgements, requests);
-        ClientSessionOpener opening = new ClientSessionOpener(
-                writer, monitor, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
+                sessionNumber, uri, writer, lock, this, transport, sends, consumers, acknowledgements, requests);
+        ClientSessionOpener opener = new ClientSessionOpener(
+                writer, lock, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
         receiving = new ClientSessionReceiver(
                 sessionNumber,
                 uri,
                 writer,
-                monitor,
-                link,
+                lock,
+                transport,
                 consumers,
                 flow,
                 consumerOpening,
                 acknowledgements,
                 requests);
         transactions =
-                new SessionTransactionControl(monitor, this, sends, transaction, requests, receiving, isTransacted);
-        sender = new ClientSessionSender(uri, writer, monitor, this, link, sends, branches, transactions);
-        browsing = new BrowseRequestSender(sessionNumber, uri, monitor, requests);
-        administration = new AdminRequestSender(monitor, requests, link);
-        loader = new ServerSessionLoader(writer, monitor, link, requests, receiving, flow);
+                new SessionTransactionControl(lock, this, sends, transaction, requests, receiving, isTransacted);
+        sender = new ClientSessionSender(uri, writer, lock, this, transport, sends, branches, transactions);
+        browsing = new BrowseRequestSender(sessionNumber, uri, lock, requests);
+        administration = new AdminRequestSender(lock, requests, transport);
+        loader = new ServerSessionLoader(writer, lock, transport, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
         events = new ClientSessionEventHandler(
-                sessionNumber, uri, monitor, openRequest.number(), producerId, sends, requests, opening);
+                sessionNumber, uri, lock, openRequest.number(), producerId, sends, requests, opener);
     }
 
-    public ClientSessionLock monitor() {
-        return monitor;
+    public ClientSessionLock lock() {
+        return lock;
     }
 
     public ClientSessionSender sender() {
@@ -132,8 +132,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
      * @throws JMSException if the connection has failed permanently
      */
     public InboundDelivery peekDelivery(ClientConsumer consumer) throws JMSException {
-        assert monitor.isHeld();
-        monitor.checkAlive();
+        assert lock.isHeld();
+        lock.checkAlive();
         boolean isThere = flow.mayDeliver(consumer) && consumer.deliveries().hasPrefetched();
         return isThere ? consumer.deliveries().firstPrefetched(1).get(0) : null;
     }
@@ -157,7 +157,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     /** Returns the deadline for a close that starts now. */
     public CloseDeadline closeDeadline() {
-        return link.closeDeadline();
+        return transport.closeDeadline();
     }
 
     int number() {
@@ -175,12 +175,12 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     /** Blocks until the broker has opened the session. */
     void awaitOpen() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             requests.await(openRequest, "open session");
             openRequest.throwIfRejected();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -192,48 +192,48 @@ public final class ClientSession implements SessionXaBranches.Owner {
      * @param isConnectionClosing whether the connection is closed next
      * @throws JMSException if acknowledgements were not confirmed in time, so that messages may be redelivered
      */
-    public void close(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
-        monitor.lock();
+    public void close(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
+        lock.lock();
         try {
-            if (!monitor.hasFailed() && link.sharedBranches().involves(branches)) {
+            if (!lock.hasFailed() && transport.sharedBranches().involves(branches)) {
                 // The transaction manager still needs this session to complete its XA branches.
                 isCloseDeferred = true;
                 consumers().beginCloseAll();
                 return;
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
-        end(limit, isConnectionClosing);
+        end(deadline, isConnectionClosing);
     }
 
     /** During a close, fails the calls that wait for the broker if the outage has outlasted the close deadline. */
     public void failCallsAfterOutage() {
-        monitor.lock();
+        lock.lock();
         try {
-            if (monitor.isOutOfTime(link.closeDeadline())) {
-                monitor.close(CLOSED);
+            if (lock.isOutOfTime(transport.closeDeadline())) {
+                lock.close(CLOSED);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
-    private void end(CloseDeadline limit, boolean isConnectionClosing) throws JMSException {
+    private void end(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
         boolean isConfirmed = true;
-        monitor.lock();
+        lock.lock();
         try {
             isEnded = true;
-            if (monitor.hasFailed()) {
+            if (lock.hasFailed()) {
                 release();
             } else {
-                isConfirmed = acknowledgements.awaitConfirmed(limit);
-                endAtBroker(limit, isConnectionClosing);
+                isConfirmed = acknowledgements.awaitConfirmed(deadline);
+                endAtBroker(deadline, isConnectionClosing);
             }
             acknowledgements.close();
-            monitor.close(CLOSED);
+            lock.close(CLOSED);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
         if (!isConfirmed) {
             throw JmsExceptionFactory.of(
@@ -242,9 +242,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
     }
 
-    private void endAtBroker(CloseDeadline limit, boolean isConnectionClosing) {
+    private void endAtBroker(CloseDeadline deadline, boolean isConnectionClosing) {
         RequestsAwaitingResponse.Request last = null;
-        if (!transaction.isEmpty() && (monitor.isLinked() || !isConnectionClosing)) {
+        if (!transaction.isEmpty() && (lock.isLinked() || !isConnectionClosing)) {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
@@ -254,16 +254,16 @@ public final class ClientSession implements SessionXaBranches.Owner {
         if (last != null) {
             // While disconnected there is no need to wait: the response would change nothing.
             RequestsAwaitingResponse.Request awaited = last;
-            monitor.awaitAnswer(() -> awaited.isComplete() || !monitor.isOnLink(), limit, "sessionClose");
+            lock.awaitAnswer(() -> awaited.isComplete() || !lock.isOnLink(), deadline, "sessionClose");
         }
-        if (isConnectionClosing || monitor.hasFailed()) {
+        if (isConnectionClosing || lock.hasFailed()) {
             release();
         }
     }
 
     /** Stops routing frames here and frees the buffers: the application may keep the session, if only through a message. */
     private void release() {
-        link.remove(sessionNumber);
+        transport.remove(sessionNumber);
         consumers.dropPrefetched();
         sends.log().trimBuffers();
         branches.work().trimBuffers();
@@ -271,28 +271,28 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     /** Sends a request that concerns the connection, not this session. Blocks until the response arrives. */
     RequestsAwaitingResponse.Request request(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             return requests.call(frame, what);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Called when the connection has failed permanently or is closed. Event loop. */
     void fail(ClientErrorCodeAndText reason) {
-        monitor.lock();
+        lock.lock();
         try {
             branches.abandon();
             events.onFailure(reason);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     @Override
     public void checkNotEnded() throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (isEnded) {
             throw JmsExceptionFactory.of(ErrorCode.CLOSED, "session is closed");
         }
@@ -316,25 +316,25 @@ public final class ClientSession implements SessionXaBranches.Owner {
     @Override
     public void onBranchCompleted(boolean isUndone) throws JMSException {
         boolean isToEnd;
-        monitor.lock();
+        lock.lock();
         try {
-            isToEnd = isCloseDeferred && !isEnded && !link.sharedBranches().involves(branches);
+            isToEnd = isCloseDeferred && !isEnded && !transport.sharedBranches().involves(branches);
             // Requeued messages must be delivered before prefetched ones, so those are returned too.
             boolean isIdle = !isToEnd && !isEnded && !branches.work().isActive() && transaction.isEmpty();
             if (isUndone && isIdle && consumers().hasConsumers()) {
                 transactions.recoverAll();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
         if (isToEnd) {
-            end(link.closeDeadline(), false);
+            end(transport.closeDeadline(), false);
         }
     }
 
     /** Blocks until the broker has deleted the durable subscription. */
     public void unsubscribe(String subscription) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             RequestsAwaitingResponse.Request request = requests.call(
                     number -> SessionRequestEncoder.unsubscribe(number, subscription),
@@ -346,7 +346,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 request.throwIfRejected();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

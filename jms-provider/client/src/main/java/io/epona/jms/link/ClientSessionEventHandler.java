@@ -15,29 +15,29 @@ final class ClientSessionEventHandler {
     /** One part in this many of the request timeout is reserved for the response. */
     private static final int ANSWER_PART = 8;
 
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final int openRequest;
     private final OutgoingFrame openFrame;
     private final SendFlowControlWindow sends;
     private final RequestsAwaitingResponse requests;
-    private final ClientSessionOpener opening;
+    private final ClientSessionOpener opener;
 
     ClientSessionEventHandler(
             int sessionNumber,
             EponaUri uri,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             int openRequest,
             long producerId,
             SendFlowControlWindow sends,
             RequestsAwaitingResponse requests,
-            ClientSessionOpener opening) {
-        this.monitor = monitor;
+            ClientSessionOpener opener) {
+        this.lock = lock;
         this.openRequest = openRequest;
         this.openFrame =
                 SessionRequestEncoder.openSession(openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri));
         this.sends = sends;
         this.requests = requests;
-        this.opening = opening;
+        this.opener = opener;
     }
 
     /** How long the broker may hold a send under backpressure: it must respond before the client times out. */
@@ -53,21 +53,21 @@ final class ClientSessionEventHandler {
 
     /** Opens the session on a new link. */
     void onLink(boolean isSameRun) {
-        locked(() -> opening.reopen(openFrame, isSameRun));
+        locked(() -> opener.reopen(openFrame, isSameRun));
     }
 
     /** See {@link ClientSessionLock#onTransferProgress}. */
     void onTransferProgress() {
-        monitor.onTransferProgress();
+        lock.onTransferProgress();
     }
 
     void onLinkLost() {
-        locked(opening::onLost);
+        locked(opener::onLost);
     }
 
     /** The connection has failed permanently or is closed. */
     void onFailure(ClientErrorCodeAndText failure) {
-        locked(() -> monitor.fail(failure));
+        locked(() -> lock.fail(failure));
     }
 
     /**
@@ -75,11 +75,11 @@ final class ClientSessionEventHandler {
      * it.
      */
     boolean isResumed() {
-        monitor.lock();
+        lock.lock();
         try {
-            return monitor.isLinked() || monitor.hasFailed();
+            return lock.isLinked() || lock.hasFailed();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -87,7 +87,7 @@ final class ClientSessionEventHandler {
         locked(() -> {
             sends.onOpened(opened, requests.isCloseSent());
             requests.complete(openRequest, null);
-            opening.onSessionAnswered();
+            opener.onSessionAnswered();
             signal();
         });
     }
@@ -96,7 +96,7 @@ final class ClientSessionEventHandler {
         locked(() -> {
             requests.complete(request, rejection);
             if (request == openRequest && rejection != null) {
-                monitor.fail(rejection);
+                lock.fail(rejection);
             }
         });
     }
@@ -118,23 +118,23 @@ final class ClientSessionEventHandler {
     void onCredit(long bytes) {
         locked(() -> {
             sends.addCredit(bytes);
-            opening.replay();
+            opener.replay();
             signal();
         });
     }
 
     /** An outcome may be awaited by a blocked call or, for completion listeners, by the session's listener thread. */
     private void signal() {
-        monitor.signalResponse();
-        monitor.signalArrival();
+        lock.signalResponse();
+        lock.signalArrival();
     }
 
     private void locked(Runnable action) {
-        monitor.lock();
+        lock.lock();
         try {
             action.run();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

@@ -20,41 +20,41 @@ import java.util.List;
  */
 final class ClientSessionOpener {
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SendFlowControlWindow sends;
     private final ConsumerOpener consumers;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
     private final LocalTransactionState transaction;
-    private final UnpreparedXaWork branches;
+    private final UnpreparedXaWork unprepared;
     private boolean isSessionAnswered;
 
     ClientSessionOpener(
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SendFlowControlWindow sends,
             ConsumerOpener consumers,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests,
             LocalTransactionState transaction,
-            UnpreparedXaWork branches) {
+            UnpreparedXaWork unprepared) {
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.sends = sends;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.transaction = transaction;
-        this.branches = branches;
+        this.unprepared = unprepared;
         consumers.onEachAnswer(this::proceed);
     }
 
     void onLost() {
-        monitor.moveTo(SessionPhase.UNLINKED);
+        lock.moveTo(SessionPhase.UNLINKED);
         sends.onLost();
         consumers.onLost();
-        branches.onLost();
-        monitor.setReachable(false);
+        unprepared.onLost();
+        lock.setReachable(false);
     }
 
     /**
@@ -63,9 +63,9 @@ final class ClientSessionOpener {
      * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
      */
     void reopen(OutgoingFrame openSession, boolean isSameRun) {
-        monitor.moveTo(SessionPhase.OPENING);
+        lock.moveTo(SessionPhase.OPENING);
         isSessionAnswered = false;
-        monitor.setReachable(true);
+        lock.setReachable(true);
         if (!isSameRun) {
             sends.onBrokerRestarted();
         }
@@ -81,10 +81,10 @@ final class ClientSessionOpener {
     }
 
     private void proceed() {
-        if (monitor.phase() == SessionPhase.OPENING && isSessionAnswered && consumers.isAnswered()) {
+        if (lock.phase() == SessionPhase.OPENING && isSessionAnswered && consumers.isAnswered()) {
             // A commit is resent only once it is known that the session still owns all the deliveries in it.
             List<DeliveryLostInOutage> refused = new ArrayList<>(consumers.takeLostDeliveries());
-            refused.removeIf(branches::onRefused);
+            refused.removeIf(unprepared::onRefused);
             transaction.onRefused(refused);
             transaction.onResumed();
             // A broker that has closed the session has forgotten its sequences, and would store a resend as a new
@@ -92,19 +92,19 @@ final class ClientSessionOpener {
             if (!requests.isCloseSent()) {
                 sends.prepareReplay();
             }
-            branches.prepareReplay();
-            monitor.moveTo(SessionPhase.REPLAYING);
+            unprepared.prepareReplay();
+            lock.moveTo(SessionPhase.REPLAYING);
             replay();
         }
     }
 
     /** Continues the replay from where the credit ran out. */
     void replay() {
-        if (monitor.phase() == SessionPhase.REPLAYING && sends.replay() && branches.replay()) {
-            monitor.moveTo(SessionPhase.LINKED);
+        if (lock.phase() == SessionPhase.REPLAYING && sends.replay() && unprepared.replay()) {
+            lock.moveTo(SessionPhase.LINKED);
             requests.replay();
-            monitor.signalResponse();
-            monitor.signalArrival();
+            lock.signalResponse();
+            lock.signalArrival();
         }
     }
 }

@@ -20,9 +20,9 @@ import jakarta.jms.JMSException;
 public final class ClientSessionSender {
     private final EponaUri uri;
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionXaBranches.Owner session;
-    private final SessionTransport link;
+    private final SessionTransport transport;
     private final SendFlowControlWindow sends;
     private final SessionXaBranches branches;
     private final SessionTransactionControl transactions;
@@ -34,17 +34,17 @@ public final class ClientSessionSender {
     ClientSessionSender(
             EponaUri uri,
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SessionXaBranches.Owner session,
-            SessionTransport link,
+            SessionTransport transport,
             SendFlowControlWindow sends,
             SessionXaBranches branches,
             SessionTransactionControl transactions) {
         this.uri = uri;
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.session = session;
-        this.link = link;
+        this.transport = transport;
         this.sends = sends;
         this.branches = branches;
         this.transactions = transactions;
@@ -78,7 +78,7 @@ public final class ClientSessionSender {
      */
     public long send(EncodedMessageSlice message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
             throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             session.checkNotEnded();
             if (isTransacted) {
@@ -100,39 +100,39 @@ public final class ClientSessionSender {
                 }
                 return 0;
             } else if (isPersistent
-                    || !monitor.isLinked()
-                    || sends.needsConfirmation(destination, link.checksSends())) {
+                    || !lock.isLinked()
+                    || sends.needsConfirmation(destination, transport.checksSends())) {
                 return sends.sendConfirmed(message, isAwaited);
             }
             sends.sendUnconfirmed(message);
             return 0;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Blocks until the broker has confirmed the send with this sequence; throws if it was rejected. */
     public void awaitSent(long sequence, String destination) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             ClientErrorCodeAndText refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
             if (refusal != null) {
                 throw refusal.toException();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Whether the outcome of this sequence is known. Lock held. */
     public boolean isSettled(long sequence) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return sends.log().isSettled(sequence);
     }
 
     /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
     public JMSException takeRejection(long sequence) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         ClientErrorCodeAndText rejection = sends.log().takeRejection(sequence);
         return rejection == null ? null : rejection.toException();
     }

@@ -39,7 +39,7 @@ final class FrameRoutingTable {
     void removeSession(int number) {
         sessions.remove(number);
         requests.values().removeIf(session -> session == number);
-        consumers.removeIf(consumer -> consumer.events().session() == number);
+        consumers.removeIf(consumer -> consumer.handler().session() == number);
     }
 
     void add(ClientConsumer consumer) {
@@ -67,7 +67,7 @@ final class FrameRoutingTable {
     /** Returns the number of a consumer's session, or 0 if the consumer is closed. */
     int sessionOf(int consumerNumber) {
         ClientConsumer consumer = consumers.get(consumerNumber);
-        return consumer == null ? 0 : consumer.events().session();
+        return consumer == null ? 0 : consumer.handler().session();
     }
 
     /** Removes an answered request and returns its session; null if the session is closed. */

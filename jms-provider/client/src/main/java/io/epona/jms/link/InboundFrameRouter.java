@@ -37,9 +37,9 @@ import org.agrona.DirectBuffer;
 
 /** Decodes incoming frames and dispatches them to their session or consumer. Event loop only. */
 final class InboundFrameRouter {
-    private final FrameRoutingTable routes;
+    private final FrameRoutingTable routingTable;
     private final Runnable afterResponse;
-    private final InboundDeliveryBatch arrivals = new InboundDeliveryBatch();
+    private final InboundDeliveryBatch inboundDeliveryBatch = new InboundDeliveryBatch();
 
     private final DeliveryDecoder delivery = new DeliveryDecoder();
     private final MessageBatch batch = new MessageBatch();
@@ -48,8 +48,8 @@ final class InboundFrameRouter {
     private final AcknowledgeConfirmedDecoder acknowledgeConfirmed = new AcknowledgeConfirmedDecoder();
 
     /** @param afterResponse runs after each response that may be the last one that a resume waits for */
-    InboundFrameRouter(FrameRoutingTable routes, Runnable afterResponse) {
-        this.routes = routes;
+    InboundFrameRouter(FrameRoutingTable routingTable, Runnable afterResponse) {
+        this.routingTable = routingTable;
         this.afterResponse = afterResponse;
     }
 
@@ -60,7 +60,7 @@ final class InboundFrameRouter {
                 && template != DeliveryBatchDecoder.TEMPLATE_ID
                 && template != SendConfirmedDecoder.TEMPLATE_ID) {
             // The frame may concern consumers with batched deliveries, which must be processed first.
-            arrivals.dispatch();
+            inboundDeliveryBatch.dispatch();
         }
         switch (template) {
             case DeliveryDecoder.TEMPLATE_ID, DeliveryBatchDecoder.TEMPLATE_ID -> {
@@ -109,7 +109,7 @@ final class InboundFrameRouter {
 
     /** @param batchEnd the end of the frame if it is a batch, otherwise 0 */
     private void onDeliveries(DeliveryDecoder frame, int batchEnd) {
-        ClientConsumer consumer = routes.consumer(frame.consumer());
+        ClientConsumer consumer = routingTable.consumer(frame.consumer());
         if (consumer == null) {
             return;
         }
@@ -131,7 +131,7 @@ final class InboundFrameRouter {
             verify(message, checksum, number);
             InboundDelivery received = new InboundDelivery(id++, number++, count, isPersistent, message);
             received.setGroup(isGrouped, isFirstInGroup);
-            arrivals.add(consumer, received);
+            inboundDeliveryBatch.add(consumer, received);
             if (!batch.hasNext()) {
                 return;
             } else if (!batch.next()) {
@@ -153,18 +153,18 @@ final class InboundFrameRouter {
 
     /** Called when all available frames have been read. */
     void endFrames() {
-        arrivals.dispatch();
+        inboundDeliveryBatch.dispatch();
     }
 
     private void onSendConfirmed(SendConfirmedDecoder frame) {
-        ClientSession session = routes.session(frame.session());
+        ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             session.events().onSendConfirmed(frame.sequence());
         }
     }
 
     private void onSendRejected(SendRejectedDecoder frame) {
-        ClientSession session = routes.session(frame.session());
+        ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             long sequence = frame.sequence();
             session.events()
@@ -173,7 +173,7 @@ final class InboundFrameRouter {
     }
 
     private void onCredit(ProducerCreditDecoder frame) {
-        ClientSession session = routes.session(frame.session());
+        ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             session.events().onCredit(frame.bytes());
             afterResponse.run();
@@ -181,14 +181,14 @@ final class InboundFrameRouter {
     }
 
     private void onAcknowledgeConfirmed(AcknowledgeConfirmedDecoder frame) {
-        ClientSession session = routes.session(frame.session());
+        ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             session.receiving().onAcknowledgeConfirmed(frame.sequence());
         }
     }
 
     private void onSessionOpened(SessionOpenedDecoder frame) {
-        ClientSession session = routes.session(frame.session());
+        ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             session.events().onOpened(frame);
             afterResponse.run();
@@ -196,33 +196,33 @@ final class InboundFrameRouter {
     }
 
     private void onConsumerOpened(ConsumerOpenedDecoder frame) {
-        ClientConsumer consumer = routes.consumer(frame.consumer());
+        ClientConsumer consumer = routingTable.consumer(frame.consumer());
         if (consumer != null) {
             int request = (int) frame.request();
-            routes.takeRequest(request);
+            routingTable.takeRequest(request);
             boolean hasHoldEnded = frame.holdEnded() == 1;
             Set<Long> refused = new HashSet<>();
             for (ConsumerOpenedDecoder.RefusedDecoder each : frame.refused()) {
                 refused.add(each.deliveryId());
             }
-            consumer.events().onOpened(request, consumer, refused, hasHoldEnded);
+            consumer.handler().onOpened(request, consumer, refused, hasHoldEnded);
             afterResponse.run();
         }
     }
 
     private void onHeldRefused(HeldRefusedDecoder frame) {
-        ClientConsumer consumer = routes.consumer(frame.consumer());
+        ClientConsumer consumer = routingTable.consumer(frame.consumer());
         if (consumer != null) {
             Set<Long> refused = new HashSet<>();
             for (HeldRefusedDecoder.RefusedDecoder each : frame.refused()) {
                 refused.add(each.deliveryId());
             }
-            consumer.events().onHeldRefused(consumer, refused);
+            consumer.handler().onHeldRefused(consumer, refused);
         }
     }
 
     private void onBrowsed(BrowsedDecoder frame) {
-        ClientSession session = routes.session(frame.session());
+        ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             int length = frame.messageLength();
             frame.buffer().boundsCheck(frame.limit() + BrowsedDecoder.messageHeaderLength(), length);
@@ -240,7 +240,7 @@ final class InboundFrameRouter {
     }
 
     private void onBrowseAnswered(BrowseAnsweredDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             session.browsing()
                     .onBatchEnd(
@@ -254,7 +254,7 @@ final class InboundFrameRouter {
     }
 
     private void onListed(DestinationsListedDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             session.administration().onListed(frame);
             afterResponse.run();
@@ -262,7 +262,7 @@ final class InboundFrameRouter {
     }
 
     private void onInspected(InspectedDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             session.administration().onInspected(frame);
             afterResponse.run();
@@ -270,7 +270,7 @@ final class InboundFrameRouter {
     }
 
     private void onHandled(MessagesHandledDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             session.administration().onHandled(frame);
             afterResponse.run();
@@ -286,7 +286,7 @@ final class InboundFrameRouter {
     }
 
     private void onBackupResponse(long request, Object response) {
-        ClientSession session = routes.takeRequest(request);
+        ClientSession session = routingTable.takeRequest(request);
         if (session != null) {
             session.administration().onResponse((int) request, response);
             afterResponse.run();
@@ -294,7 +294,7 @@ final class InboundFrameRouter {
     }
 
     private void onBranchAnswered(BranchAnsweredDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
             session.branches().requests().onResponse((int) frame.request(), code, frame.text());
@@ -302,7 +302,7 @@ final class InboundFrameRouter {
     }
 
     private void onBranchesListed(BranchesListedDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int request = (int) frame.request();
             session.branches().requests().onListed(request, XaBranchListDecoder.decode(frame));
@@ -310,7 +310,7 @@ final class InboundFrameRouter {
     }
 
     private void onResponse(ResponseDecoder frame) {
-        ClientSession session = routes.takeRequest(frame.request());
+        ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
             ClientErrorCodeAndText rejection =

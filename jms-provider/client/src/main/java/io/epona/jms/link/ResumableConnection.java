@@ -31,11 +31,11 @@ import javax.transaction.xa.XAException;
 public final class ResumableConnection implements XaSessionTransport {
     private static final long WATCH_INTERVAL_MS = 1_000;
 
-    private final SharedClientResources runtime;
+    private final SharedClientResources resources;
     private final EponaUri uri;
     private final ClientLoop loop;
     private final ClientFrameWriter writer;
-    private final FrameRoutingTable routes = new FrameRoutingTable();
+    private final FrameRoutingTable routingTable = new FrameRoutingTable();
     private final TemporaryDestinationRegistry temporaryNames =
             new TemporaryDestinationRegistry(() -> openSession(false));
     private final ClientConnectionLifecycle lifecycle;
@@ -49,17 +49,17 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private ResumableConnection(
             BrokerUriAndCredentials target,
-            SharedClientResources runtime,
+            SharedClientResources resources,
             SharedClientEventLoop.Lease lease,
             Consumer<JMSException> onFailure) {
-        this.runtime = runtime;
+        this.resources = resources;
         this.uri = target.uri();
         this.loop = lease.loop();
         this.onFailure = onFailure;
-        random = runtime.platform().newRandom();
+        random = resources.platform().newRandom();
         writer = new ClientFrameWriter(loop);
         lifecycle = new ClientConnectionLifecycle(
-                target, lease, writer, routes, temporaryNames, failure -> onFailure.accept(failure.toException()));
+                target, lease, writer, routingTable, temporaryNames, failure -> onFailure.accept(failure.toException()));
     }
 
     /**
@@ -76,20 +76,20 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
     public static ResumableConnection connect(
-            BrokerUriAndCredentials target, SharedClientResources runtime, Consumer<JMSException> onFailure)
+            BrokerUriAndCredentials target, SharedClientResources resources, Consumer<JMSException> onFailure)
             throws JMSException {
-        ResumableConnection link =
-                new ResumableConnection(target, runtime, runtime.loop().acquire(), onFailure);
+        ResumableConnection connection =
+                new ResumableConnection(target, resources, resources.loop().acquire(), onFailure);
         boolean isConnected = false;
         try {
-            link.await(link.lifecycle::connect, "connect");
+            connection.await(connection.lifecycle::connect, "connect");
             isConnected = true;
         } finally {
             if (!isConnected) {
-                link.close();
+                connection.close();
             }
         }
-        return link;
+        return connection;
     }
 
     /**
@@ -111,7 +111,7 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     private void await(Consumer<CompletableFuture<Void>> action, String what) throws JMSException {
-        CompletableFuture<Void> outcome = runtime.platform().newFuture();
+        CompletableFuture<Void> outcome = resources.platform().newFuture();
         execute(() -> action.accept(outcome));
         try {
             outcome.get();
@@ -134,13 +134,13 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /** Blocks until the broker has opened the session. The handshake must be complete. */
     public ClientSession openSession(boolean isTransacted) throws JMSException {
-        int number = routes.nextSession();
+        int number = routingTable.nextSession();
         ClientSession session = new ClientSession(
                 this,
                 number,
                 uri,
                 writer,
-                new ClientSessionLock(loop, runtime.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
+                new ClientSessionLock(loop, resources.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
                 newProducerId(),
                 isTransacted);
         try {
@@ -171,7 +171,7 @@ public final class ResumableConnection implements XaSessionTransport {
      */
     public void close() {
         isCloseRequested = true;
-        if (routes.sessions().stream().noneMatch(ClientSession::isCloseDeferred)) {
+        if (routingTable.sessions().stream().noneMatch(ClientSession::isCloseDeferred)) {
             end();
         } else if (isWatched.compareAndSet(false, true)) {
             EventLoops.execute(loop, this::pollDeferredClose);
@@ -180,7 +180,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /** Whether {@link #close} would keep the socket open for an XA branch, so that no disconnect closes the other sessions. */
     public boolean isInAnyBranch() {
-        return routes.sessions().stream().anyMatch(session -> sharedBranches().involves(session.branches()));
+        return routingTable.sessions().stream().anyMatch(session -> sharedBranches().involves(session.branches()));
     }
 
     /** Like {@link #close}, but never deferred: no transaction manager is left to complete the XA branches. */
@@ -194,7 +194,7 @@ public final class ResumableConnection implements XaSessionTransport {
      * loop.
      */
     private void pollDeferredClose() {
-        boolean isUsed = routes.sessions().stream()
+        boolean isUsed = routingTable.sessions().stream()
                 .anyMatch(
                         session -> session.isCloseDeferred() && sharedBranches().canEnd(session.branches()));
         if (isUsed && !isClosed.get()) {
@@ -206,23 +206,23 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private void end() {
         if (isClosed.compareAndSet(false, true)) {
-            CompletableFuture<Void> said = runtime.platform().newFuture();
+            CompletableFuture<Void> said = resources.platform().newFuture();
             loop.execute(() -> lifecycle.close(() -> said.complete(null)));
             if (loop.inEventLoop()) {
                 // The event loop cannot wait for its own termination.
-                said.thenRun(() -> runtime.platform()
-                        .newSharedThread(runtime.loop()::release, "epona-client-end")
+                said.thenRun(() -> resources.platform()
+                        .newSharedThread(resources.loop()::release, "epona-client-end")
                         .start());
             } else {
                 said.join();
-                runtime.loop().release();
+                resources.loop().release();
             }
         }
     }
 
     @Override
     public XaParticipantRegistry sharedBranches() {
-        return runtime.branches();
+        return resources.participants();
     }
 
     @Override
@@ -254,34 +254,34 @@ public final class ResumableConnection implements XaSessionTransport {
      */
     public boolean canShareBranches(ResumableConnection other) {
         return this == other
-                || runtime == other.runtime
+                || resources == other.resources
                         && lifecycle.brokerRunId() != 0
                         && lifecycle.brokerRunId() == other.lifecycle.brokerRunId();
     }
 
     @Override
     public int nextConsumer() {
-        return routes.nextConsumer();
+        return routingTable.nextConsumer();
     }
 
     @Override
     public int addRequest(int session) {
-        return routes.addRequest(session);
+        return routingTable.addRequest(session);
     }
 
     @Override
     public void add(ClientConsumer consumer) {
-        routes.add(consumer);
+        routingTable.add(consumer);
     }
 
     @Override
     public void remove(ClientConsumer consumer) {
-        routes.remove(consumer);
+        routingTable.remove(consumer);
     }
 
     @Override
     public boolean isOpen(int session) {
-        return routes.session(session) != null;
+        return routingTable.session(session) != null;
     }
 
     @Override
@@ -301,7 +301,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     @Override
     public void remove(int session) {
-        routes.removeSession(session);
+        routingTable.removeSession(session);
         EventLoops.execute(loop, lifecycle::checkResumed);
         if (isCloseRequested) {
             close();

@@ -19,34 +19,34 @@ import java.util.function.Function;
  * Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class SessionTransactionControl {
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionXaBranches.Owner session;
     private final SendFlowControlWindow sends;
     private final LocalTransactionState transaction;
     private final RequestsAwaitingResponse requests;
     private final ClientSessionReceiver receiving;
     private final boolean isTransacted;
-    private final ConsumerRollbackHandler recovery;
+    private final ConsumerRollbackHandler rollbackHandler;
 
     /** Set while the application may still ask for the outcome of a commit that the broker has forgotten. */
     private ClientErrorCodeAndText forgottenCommit;
 
     SessionTransactionControl(
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SessionXaBranches.Owner session,
             SendFlowControlWindow sends,
             LocalTransactionState transaction,
             RequestsAwaitingResponse requests,
             ClientSessionReceiver receiving,
             boolean isTransacted) {
-        this.monitor = monitor;
+        this.lock = lock;
         this.session = session;
         this.sends = sends;
         this.transaction = transaction;
         this.requests = requests;
         this.receiving = receiving;
         this.isTransacted = isTransacted;
-        this.recovery = receiving.recovery();
+        this.rollbackHandler = receiving.rollbackHandler();
     }
 
     boolean isTransacted() {
@@ -85,11 +85,11 @@ public final class SessionTransactionControl {
     }
 
     private void commit(String what, Function<ClientErrorCodeAndText, JMSException> rejection) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             session.checkNotEnded();
             throwIfRejected(transaction.awaitSettled(), rejection);
-            monitor.await(this::canCommit, monitor.responseWait(what));
+            lock.await(this::canCommit, lock.responseWait(what));
             // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
             session.checkNotEnded();
             throwIfRejected(transaction.rollbackCause(), rejection);
@@ -103,13 +103,13 @@ public final class SessionTransactionControl {
                 throw forgottenCommit.toException();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
     private boolean canCommit() {
-        return monitor.isLinked() || transaction.isEmpty() && !monitor.isFailedOrClosed();
+        return lock.isLinked() || transaction.isEmpty() && !lock.isFailedOrClosed();
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
@@ -138,10 +138,10 @@ public final class SessionTransactionControl {
      * @throws JMSException if the message went to another consumer while the connection was lost
      */
     public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             session.checkNotEnded();
-            monitor.await(monitor::isLinked, monitor.responseWait("acknowledge"));
+            lock.await(lock::isLinked, lock.responseWait("acknowledge"));
             session.checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
@@ -157,13 +157,13 @@ public final class SessionTransactionControl {
                 throw LocalTransactionState.lostToOtherConsumer();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Blocks until the broker has requeued the unacknowledged messages and rolled back the transaction. */
     public void recover() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             session.checkNotEnded();
             forgottenCommit = null;
@@ -171,7 +171,7 @@ public final class SessionTransactionControl {
                 recoverAll();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -180,12 +180,12 @@ public final class SessionTransactionControl {
      * another session has requeued.
      */
     public void returnPrefetched() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             session.checkNotEnded();
             recoverAll();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -196,8 +196,8 @@ public final class SessionTransactionControl {
     }
 
     RequestsAwaitingResponse.Request beginRecovery() {
-        recovery.beginRecovery();
+        rollbackHandler.beginRecovery();
         transaction.reset();
-        return requests.begin(recovery::recoverFrame, () -> recovery.endRecovery(isTransacted));
+        return requests.begin(rollbackHandler::recoverFrame, () -> rollbackHandler.endRecovery(isTransacted));
     }
 }

@@ -13,7 +13,7 @@ public final class SharedClientResources {
 
     private final ClientPlatform platform;
     private final SharedClientEventLoop loop;
-    private final XaParticipantRegistry branches = new XaParticipantRegistry();
+    private final XaParticipantRegistry participants = new XaParticipantRegistry();
 
     public SharedClientResources(ClientPlatform platform) {
         this.platform = platform;
@@ -28,7 +28,7 @@ public final class SharedClientResources {
         return loop;
     }
 
-    XaParticipantRegistry branches() {
-        return branches;
+    XaParticipantRegistry participants() {
+        return participants;
     }
 }

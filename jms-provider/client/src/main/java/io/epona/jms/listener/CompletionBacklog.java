@@ -14,7 +14,7 @@ final class CompletionBacklog {
     private static final int SEND_OVERHEAD = 256;
 
     private final long limit;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final ListenerThreadPool threads;
     private final Supplier<Thread> listenerThread;
 
@@ -32,16 +32,16 @@ final class CompletionBacklog {
      * @param listenerThread supplies the thread of the running listener, with the lock held; null if there is none
      */
     CompletionBacklog(
-            int limit, ClientSessionLock monitor, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
+            int limit, ClientSessionLock lock, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
         this.limit = limit == 0 ? Long.MAX_VALUE : limit;
-        this.monitor = monitor;
+        this.lock = lock;
         this.threads = threads;
         this.listenerThread = listenerThread;
     }
 
     /** Lock held. */
     void add(AsyncSend send) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         addedBytes += SEND_OVERHEAD + send.length();
         if (addedBytes - reportedBytes >= limit) {
             // Set before the second read: a listener that reports meanwhile either sees the flag or is seen here.
@@ -54,11 +54,11 @@ final class CompletionBacklog {
     void remove(AsyncSend send) {
         reportedBytes += SEND_OVERHEAD + send.length();
         if (isFull) {
-            monitor.lock();
+            lock.lock();
             try {
                 update();
             } finally {
-                monitor.unlock();
+                lock.unlock();
             }
         }
     }
@@ -66,14 +66,14 @@ final class CompletionBacklog {
     private void update() {
         if (addedBytes - reportedBytes < limit) {
             isFull = false;
-            monitor.signalResponse();
+            lock.signalResponse();
         }
     }
 
     /** Has blocked senders check the new listener thread for a deadlock. Lock held. */
     void onListenerStarted() {
         if (isFull) {
-            monitor.signalResponse();
+            lock.signalResponse();
         }
     }
 
@@ -82,9 +82,9 @@ final class CompletionBacklog {
         if (!isFull) {
             return;
         }
-        monitor.lock();
+        lock.lock();
         try {
-            monitor.await(
+            lock.await(
                     () -> !isFull || wouldDeadlock(),
                     new ClientSessionLock.Wait(
                             timeoutMs,
@@ -94,7 +94,7 @@ final class CompletionBacklog {
                                     + " completionBacklogBytes=" + limit));
         } finally {
             threads.endWait();
-            monitor.unlock();
+            lock.unlock();
         }
     }
 

@@ -14,8 +14,8 @@ import jakarta.jms.MessageProducer;
  * the session's monitor.
  */
 public final class CompletionListenerDispatcher {
-    private final ClientSessionLock monitor;
-    private final SerialListenerInvoker caller;
+    private final ClientSessionLock lock;
+    private final SerialListenerInvoker invoker;
     private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
     private final CompletionBacklog backlog;
     private long addedCount;
@@ -25,10 +25,10 @@ public final class CompletionListenerDispatcher {
     private CompletionRun running;
 
     /** @param backlogLimit the bytes of messages that may await their listeners; 0 for no limit */
-    public CompletionListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads, int backlogLimit) {
-        this.monitor = monitor;
-        caller = new SerialListenerInvoker(monitor, threads, this::next);
-        backlog = new CompletionBacklog(backlogLimit, monitor, threads, caller::thread);
+    public CompletionListenerDispatcher(ClientSessionLock lock, ListenerThreadPool threads, int backlogLimit) {
+        this.lock = lock;
+        invoker = new SerialListenerInvoker(lock, threads, this::next);
+        backlog = new CompletionBacklog(backlogLimit, lock, threads, invoker::thread);
     }
 
     /**
@@ -42,31 +42,31 @@ public final class CompletionListenerDispatcher {
     }
 
     public void add(AsyncSend completion) {
-        monitor.lock();
+        lock.lock();
         try {
             unreported.add(completion);
             backlog.add(completion);
             addedCount++;
             if (unreported.size() == 1) {
                 // A later send becomes reportable only with the first.
-                monitor.signalArrival();
+                lock.signalArrival();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Requests a thread if an outcome can be reported. Lock held. */
     public void scheduleIfReady() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         AsyncSend first = unreported.peek();
         if (first != null && (first.isReady() || isGivenUp())) {
-            caller.schedule();
+            invoker.schedule();
         }
     }
 
     private boolean isGivenUp() {
-        return monitor.hasFailed() || addedCount - unreported.size() < givenUpCount;
+        return lock.hasFailed() || addedCount - unreported.size() < givenUpCount;
     }
 
     private ListenerInvocation next() {
@@ -87,7 +87,7 @@ public final class CompletionListenerDispatcher {
     private JMSException unknown() {
         String text = "outcome of the send is unknown: ";
         try {
-            monitor.checkAlive();
+            lock.checkAlive();
             return JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, text + "closed before it was confirmed");
         } catch (JMSException e) {
             return JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, text + e.getMessage(), e);
@@ -96,17 +96,17 @@ public final class CompletionListenerDispatcher {
 
     /** The thread of the running listener; null if there is none. Takes the lock. */
     public Thread thread() {
-        monitor.lock();
+        lock.lock();
         try {
-            return caller.thread();
+            return invoker.thread();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Whether the caller is a completion listener of this session. */
     public boolean isListenerThread() {
-        return caller.isListenerThread();
+        return invoker.isListenerThread();
     }
 
     /** Whether the caller is the completion listener of one of this producer's sends. */
@@ -123,23 +123,23 @@ public final class CompletionListenerDispatcher {
     }
 
     private long reportedCount() {
-        return addedCount - unreported.size() - (caller.current() == null ? 0 : running.size());
+        return addedCount - unreported.size() - (invoker.current() == null ? 0 : running.size());
     }
 
     /** Blocks until the listeners of all sends so far have returned. */
     public void await() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             long count = addedCount;
             while (reportedCount() < count) {
-                monitor.awaitArrival();
+                lock.awaitArrival();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(
                     ErrorCode.INTERRUPTED, "interrupted while waiting for completion listeners", e);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -147,51 +147,51 @@ public final class CompletionListenerDispatcher {
      * Like {@link #await}, for a close: sends that are unconfirmed at the deadline are reported with an unknown
      * outcome.
      */
-    public void end(CloseDeadline limit) {
-        monitor.lock();
+    public void end(CloseDeadline deadline) {
+        lock.lock();
         try {
             long count = addedCount;
-            if (!monitor.awaitArrival(() -> reportedCount() >= count, limit, "sendCompletions")) {
+            if (!lock.awaitArrival(() -> reportedCount() >= count, deadline, "sendCompletions")) {
                 giveUp(count);
-                monitor.awaitArrival(() -> reportedCount() >= count);
+                lock.awaitArrival(() -> reportedCount() >= count);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     private void giveUp(long count) {
         givenUpCount = Math.max(givenUpCount, count);
-        monitor.signalArrival();
+        lock.signalArrival();
     }
 
     /** Blocks until all listeners have returned, including those of sends that listeners make. A timeout is logged. */
-    public void awaitAll(CloseDeadline limit) {
-        monitor.lock();
+    public void awaitAll(CloseDeadline deadline) {
+        lock.lock();
         try {
-            monitor.awaitArrival(() -> reportedCount() == addedCount, limit, "sendCompletions");
+            lock.awaitArrival(() -> reportedCount() == addedCount, deadline, "sendCompletions");
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** As {@link #awaitAll}, for a caller that retries. Returns whether all listeners have returned. */
     public boolean pollAll(long timeoutMs) {
-        monitor.lock();
+        lock.lock();
         try {
-            return monitor.pollArrival(() -> reportedCount() == addedCount, timeoutMs);
+            return lock.pollArrival(() -> reportedCount() == addedCount, timeoutMs);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Stops waiting for confirmations, for current and future sends. */
     public void abandonAll() {
-        monitor.lock();
+        lock.lock();
         try {
             giveUp(Long.MAX_VALUE);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

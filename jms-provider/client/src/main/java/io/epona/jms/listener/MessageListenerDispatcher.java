@@ -13,8 +13,8 @@ import java.util.Set;
  * session's own listener, on an application server's thread. Guarded by the session's monitor.
  */
 public final class MessageListenerDispatcher {
-    private final ClientSessionLock monitor;
-    private final SerialListenerInvoker caller;
+    private final ClientSessionLock lock;
+    private final SerialListenerInvoker invoker;
     /** The consumers with a listener. */
     private final Set<ConsumerWithListener> listening = new HashSet<>();
     /** The consumers that may have a message, in turn order; usually few even among thousands. */
@@ -27,25 +27,25 @@ public final class MessageListenerDispatcher {
     /** Whether the session is being closed. */
     private boolean isEnding;
 
-    public MessageListenerDispatcher(ClientSessionLock monitor, ListenerThreadPool threads) {
-        this.monitor = monitor;
-        caller = new SerialListenerInvoker(monitor, threads, this::next);
+    public MessageListenerDispatcher(ClientSessionLock lock, ListenerThreadPool threads) {
+        this.lock = lock;
+        invoker = new SerialListenerInvoker(lock, threads, this::next);
     }
 
     /** Registers a consumer that now has a listener. Lock held. */
     public void add(ConsumerWithListener consumer) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (!isEnding) {
             listening.add(consumer);
             consumer.setListening(true);
             enqueue(consumer);
-            monitor.signalArrival();
+            lock.signalArrival();
         }
     }
 
     /** Queues a consumer that may have a message; the caller signals afterwards. Lock held. */
     public void enqueue(ConsumerWithListener consumer) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (consumer.isListening() && !consumer.isQueued()) {
             consumer.setQueued(true);
             ready.add(consumer);
@@ -54,7 +54,7 @@ public final class MessageListenerDispatcher {
 
     /** Lock held. */
     public void remove(ConsumerWithListener consumer) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         listening.remove(consumer);
         consumer.setListening(false);
         if (consumer.isQueued()) {
@@ -65,15 +65,15 @@ public final class MessageListenerDispatcher {
 
     /** Requests a thread if a listener may have a message. Lock held. */
     public void scheduleIfReady() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (mayCall() && !ready.isEmpty()) {
-            caller.schedule();
+            invoker.schedule();
         }
     }
 
     /** A session calls one listener at a time. */
     private boolean mayCall() {
-        return serverThread == null && !isPaused && !monitor.hasFailed();
+        return serverThread == null && !isPaused && !lock.hasFailed();
     }
 
     private ListenerInvocation next() {
@@ -91,56 +91,56 @@ public final class MessageListenerDispatcher {
 
     /** Whether a consumer has a listener. Lock held. */
     public boolean isListening() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return !listening.isEmpty();
     }
 
     /** Whether dispatch is paused until the connection is started again. Lock held. */
     public boolean isPaused() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return isPaused;
     }
 
     /** Whether dispatch has stopped because the session is closing. Lock held. */
     public boolean isEnding() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return isEnding;
     }
 
     /** Blocks until no listener is running, then reserves dispatch for the calling thread. Lock held. */
     public void enterServerThread() {
-        assert monitor.isHeld();
-        monitor.awaitArrival(() -> caller.current() == null && serverThread == null);
+        assert lock.isHeld();
+        lock.awaitArrival(() -> invoker.current() == null && serverThread == null);
         serverThread = Thread.currentThread();
     }
 
     /** Lock held. */
     public void leaveServerThread() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         serverThread = null;
-        monitor.signalArrival();
+        lock.signalArrival();
     }
 
     /** Whether the caller is a message listener of this session, on a pool thread or an application server's. */
     public boolean isCurrent() {
-        return caller.isListenerThread() || Thread.currentThread() == serverThread;
+        return invoker.isListenerThread() || Thread.currentThread() == serverThread;
     }
 
     /** The thread of the running listener; null if there is none. Lock held. */
     private Thread current() {
-        assert monitor.isHeld();
-        return serverThread == null ? caller.thread() : serverThread;
+        assert lock.isHeld();
+        return serverThread == null ? invoker.thread() : serverThread;
     }
 
     /** The thread of this consumer's running listener, or of any if the consumer is null; else null. Takes the lock. */
     public Thread current(ConsumerWithListener consumer) {
-        monitor.lock();
+        lock.lock();
         try {
             boolean isMeant = consumer == null
-                    || caller.current() != null && caller.current().isFor(consumer);
+                    || invoker.current() != null && invoker.current().isFor(consumer);
             return isMeant ? current() : null;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -154,16 +154,16 @@ public final class MessageListenerDispatcher {
 
     /** Blocks until no message listener is running or the connection is started again. Throws if interrupted. */
     public void awaitPause() throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             while (isPaused && current() != null) {
-                monitor.awaitArrival();
+                lock.awaitArrival();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while waiting for message listeners", e);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -174,37 +174,37 @@ public final class MessageListenerDispatcher {
      * @return false on a timeout
      */
     public boolean poll(ConsumerWithListener consumer, long timeoutMs) {
-        monitor.lock();
+        lock.lock();
         try {
-            return monitor.pollArrival(() -> isCurrent() || current(consumer) == null, timeoutMs);
+            return lock.pollArrival(() -> isCurrent() || current(consumer) == null, timeoutMs);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Pauses or resumes dispatch. Takes the lock. */
     public void setPaused(boolean paused) {
-        monitor.lock();
+        lock.lock();
         try {
             isPaused = paused;
-            monitor.signalArrival();
+            lock.signalArrival();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Stops dispatch permanently; a running listener finishes. */
     public void stopListening() {
-        monitor.lock();
+        lock.lock();
         try {
             isEnding = true;
             listening.forEach(consumer -> consumer.setListening(false));
             listening.clear();
             ready.forEach(consumer -> consumer.setQueued(false));
             ready.clear();
-            monitor.signalArrival();
+            lock.signalArrival();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

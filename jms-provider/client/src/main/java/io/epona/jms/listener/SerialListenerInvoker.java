@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 final class SerialListenerInvoker {
     private static final AsyncLogger LOG = AsyncLogger.of(SerialListenerInvoker.class);
 
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final ListenerThreadPool threads;
     private final Supplier<ListenerInvocation> next;
     private final Runnable turn = this::run;
@@ -34,15 +34,15 @@ final class SerialListenerInvoker {
     }
 
     /** @param next supplies the next invocation, with the lock held; null if there is none now */
-    SerialListenerInvoker(ClientSessionLock monitor, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
-        this.monitor = monitor;
+    SerialListenerInvoker(ClientSessionLock lock, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
+        this.lock = lock;
         this.threads = threads;
         this.next = next;
     }
 
     /** Requests a thread unless one is already scheduled. Lock held. */
     void schedule() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (!isScheduled) {
             threads.execute(turn);
             isScheduled = true;
@@ -51,7 +51,7 @@ final class SerialListenerInvoker {
 
     /** The running invocation; null if there is none. Lock held. */
     ListenerInvocation current() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return visit == null ? null : visit.current;
     }
 
@@ -69,7 +69,7 @@ final class SerialListenerInvoker {
     private void run() {
         Thread.currentThread().setContextClassLoader(contextClassLoader);
         ActiveWorker own = new ActiveWorker();
-        monitor.lock();
+        lock.lock();
         visit = own;
         try {
             for (own.current = next.get(); own.current != null; own.current = next.get()) {
@@ -78,14 +78,14 @@ final class SerialListenerInvoker {
         } finally {
             visit = null;
             isScheduled = false;
-            monitor.unlock();
+            lock.unlock();
             Thread.currentThread().setContextClassLoader(null);
         }
     }
 
     private void callApplication(ActiveWorker own) {
         ListenerInvocation work = own.current;
-        monitor.unlock();
+        lock.unlock();
         try {
             work.run();
         } catch (Throwable e) {
@@ -95,10 +95,10 @@ final class SerialListenerInvoker {
             // Clear an interrupt that the application left on this shared thread, so that the next listener does not
             // see it.
             Thread.interrupted();
-            monitor.lock();
+            lock.lock();
             work.finish();
             own.current = null;
-            monitor.signalArrival();
+            lock.signalArrival();
         }
     }
 }

@@ -27,7 +27,7 @@ public final class AcknowledgementBatcher {
 
     private final int sessionNumber;
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionConsumerSet consumers;
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
     private final Runnable beforeFlush = this::writeScheduled;
@@ -43,10 +43,10 @@ public final class AcknowledgementBatcher {
     private Future<?> confirmationTimer;
 
     public AcknowledgementBatcher(
-            int sessionNumber, ClientFrameWriter writer, ClientSessionLock monitor, SessionConsumerSet consumers) {
+            int sessionNumber, ClientFrameWriter writer, ClientSessionLock lock, SessionConsumerSet consumers) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.consumers = consumers;
     }
 
@@ -59,12 +59,12 @@ public final class AcknowledgementBatcher {
 
     /** Event loop, without the lock. */
     private void writeScheduled() {
-        monitor.lock();
+        lock.lock();
         try {
             isScheduled = false;
             write();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -88,7 +88,7 @@ public final class AcknowledgementBatcher {
     }
 
     private void add(List<AckRange> ranges) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         Sent sent = new Sent(++lastSequence, ranges);
         unconfirmed.add(sent);
         boolean isAwaited = false;
@@ -96,7 +96,7 @@ public final class AcknowledgementBatcher {
             unaskedDeliveries += range.to() - range.from() + 1;
             isAwaited |= range.consumer().isClosing();
         }
-        if (monitor.isOnLink()) {
+        if (lock.isOnLink()) {
             write(sent);
             if (isAwaited
                     || lastSequence - requestedSequence >= CONFIRM_FRAMES
@@ -123,12 +123,12 @@ public final class AcknowledgementBatcher {
 
     /** Event loop, without the lock. */
     private void onConfirmationTimer() {
-        monitor.lock();
+        lock.lock();
         try {
             confirmationTimer = null;
             requestConfirmation();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -137,7 +137,7 @@ public final class AcknowledgementBatcher {
         if (lastSequence > requestedSequence) {
             requestedSequence = lastSequence;
             unaskedDeliveries = 0;
-            if (monitor.isOnLink()) {
+            if (lock.isOnLink()) {
                 writeConfirmationRequest();
             }
         }
@@ -173,9 +173,9 @@ public final class AcknowledgementBatcher {
     }
 
     /** Blocks until everything marked so far is durable; returns false on a timeout or connection failure. */
-    public boolean awaitConfirmed(CloseDeadline limit) {
+    public boolean awaitConfirmed(CloseDeadline deadline) {
         writeAndRequestConfirmation();
         long sequence = lastSequence;
-        return monitor.awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, limit);
+        return lock.awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, deadline);
     }
 }

@@ -17,16 +17,16 @@ import java.util.Map;
 public final class BrowseRequestSender {
     private final int sessionNumber;
     private final EponaUri uri;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final RequestsAwaitingResponse requests;
     /** The snapshots that await a response, by request number. */
     private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
 
     public BrowseRequestSender(
-            int sessionNumber, EponaUri uri, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
+            int sessionNumber, EponaUri uri, ClientSessionLock lock, RequestsAwaitingResponse requests) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
-        this.monitor = monitor;
+        this.lock = lock;
         this.requests = requests;
     }
 
@@ -66,14 +66,14 @@ public final class BrowseRequestSender {
     /** Returns the next message, null at the end. Blocks if another batch has to be fetched. */
     public InboundDelivery next(BrowserSnapshot snapshot) throws JMSException {
         while (true) {
-            monitor.lock();
+            lock.lock();
             try {
                 InboundDelivery next = snapshot.poll();
                 if (next != null || snapshot.isComplete()) {
                     return next;
                 }
             } finally {
-                monitor.unlock();
+                lock.unlock();
             }
             fetch(snapshot, batchCount());
         }
@@ -84,7 +84,7 @@ public final class BrowseRequestSender {
     }
 
     private void fetch(BrowserSnapshot snapshot, int messages) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             int bytes = Math.max(1, uri.option(UriOption.PREFETCH_BYTES));
             RequestsAwaitingResponse.Request request = requests.begin(
@@ -103,26 +103,26 @@ public final class BrowseRequestSender {
                 awaited.remove(request.number());
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     // Called by the event loop; these methods take the lock
 
     public void onMessage(int request, InboundDelivery message) {
-        monitor.lock();
+        lock.lock();
         try {
             BrowserSnapshot snapshot = awaited.get(request);
             if (snapshot != null) {
                 snapshot.onMessage(message);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     public void onBatchEnd(int request, long lastMessage, int priority, long afterMessage, boolean isComplete) {
-        monitor.lock();
+        lock.lock();
         try {
             BrowserSnapshot snapshot = awaited.remove(request);
             if (snapshot != null) {
@@ -130,7 +130,7 @@ public final class BrowseRequestSender {
             }
             requests.complete(request, null);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

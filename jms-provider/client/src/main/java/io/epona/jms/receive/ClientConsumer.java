@@ -27,8 +27,8 @@ public final class ClientConsumer {
     }
 
     private final int number;
-    private final ConsumerFrameHandler events;
-    private final ConsumerDestinationSpec source;
+    private final ConsumerFrameHandler handler;
+    private final ConsumerDestinationSpec spec;
     private final PrefetchCredit prefetch;
     private final ConsumerDeliveryTracker deliveries;
     private final boolean isLoaded;
@@ -43,28 +43,28 @@ public final class ClientConsumer {
     /**
      * Creates a consumer that the broker has yet to accept.
      *
-     * @param events the session that it belongs to
+     * @param handler the session that it belongs to
      * @param table the session's table of prefetched deliveries
      */
     ClientConsumer(
             int number,
-            ConsumerFrameHandler events,
-            ConsumerDestinationSpec source,
+            ConsumerFrameHandler handler,
+            ConsumerDestinationSpec spec,
             PrefetchCredit prefetch,
             PrefetchSlotTable table) {
-        this(number, events, source, prefetch, table, false);
+        this(number, handler, spec, prefetch, table, false);
     }
 
     private ClientConsumer(
             int number,
-            ConsumerFrameHandler events,
-            ConsumerDestinationSpec source,
+            ConsumerFrameHandler handler,
+            ConsumerDestinationSpec spec,
             PrefetchCredit prefetch,
             PrefetchSlotTable table,
             boolean isLoaded) {
         this.number = number;
-        this.events = events;
-        this.source = source;
+        this.handler = handler;
+        this.spec = spec;
         this.prefetch = prefetch;
         this.deliveries = new ConsumerDeliveryTracker(table);
         this.isLoaded = isLoaded;
@@ -73,12 +73,12 @@ public final class ClientConsumer {
     /** Creates a consumer that holds the deliveries that the broker has moved to it, and never receives more. */
     static ClientConsumer loaded(
             int number,
-            ConsumerFrameHandler events,
-            ConsumerDestinationSpec source,
+            ConsumerFrameHandler handler,
+            ConsumerDestinationSpec spec,
             PrefetchCredit prefetch,
             PrefetchSlotTable table,
             List<InboundDelivery> moved) {
-        ClientConsumer consumer = new ClientConsumer(number, events, source, prefetch, table, true);
+        ClientConsumer consumer = new ClientConsumer(number, handler, spec, prefetch, table, true);
         for (InboundDelivery delivery : moved) {
             consumer.deliveries.add(delivery.renumbered(consumer.deliveries.nextId()));
         }
@@ -92,12 +92,12 @@ public final class ClientConsumer {
     }
 
     /** The receiver of the broker's frames for this consumer. */
-    public ConsumerFrameHandler events() {
-        return events;
+    public ConsumerFrameHandler handler() {
+        return handler;
     }
 
-    ConsumerDestinationSpec source() {
-        return source;
+    ConsumerDestinationSpec spec() {
+        return spec;
     }
 
     public ConsumerDeliveryTracker deliveries() {

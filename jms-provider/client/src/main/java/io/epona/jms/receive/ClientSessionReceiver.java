@@ -27,52 +27,52 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     private final int sessionNumber;
     private final EponaUri uri;
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
-    private final SessionTransport link;
+    private final ClientSessionLock lock;
+    private final SessionTransport transport;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
-    private final ConsumerOpener opening;
+    private final ConsumerOpener opener;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
     private final MessageGroupRefetcher refetch;
     private final ConsumerLifecycle lifecycle;
-    private final ConsumerRollbackHandler recovery;
+    private final ConsumerRollbackHandler rollbackHandler;
     private int lazyCount;
 
     public ClientSessionReceiver(
             int sessionNumber,
             EponaUri uri,
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
-            SessionTransport link,
+            ClientSessionLock lock,
+            SessionTransport transport,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
-            ConsumerOpener opening,
+            ConsumerOpener opener,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.writer = writer;
-        this.monitor = monitor;
-        this.link = link;
+        this.lock = lock;
+        this.transport = transport;
         this.consumers = consumers;
         this.flow = flow;
-        this.opening = opening;
+        this.opener = opener;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.refetch = new MessageGroupRefetcher(monitor, consumers, flow, requests);
+        this.refetch = new MessageGroupRefetcher(lock, consumers, flow, requests);
         this.lifecycle =
-                new ConsumerLifecycle(uri, monitor, link, this, consumers, opening, acknowledgements, requests);
-        this.recovery =
-                new ConsumerRollbackHandler(sessionNumber, monitor, consumers, flow, acknowledgements, lifecycle);
+                new ConsumerLifecycle(uri, lock, transport, this, consumers, opener, acknowledgements, requests);
+        this.rollbackHandler =
+                new ConsumerRollbackHandler(sessionNumber, lock, consumers, flow, acknowledgements, lifecycle);
     }
 
     public ConsumerLifecycle lifecycle() {
         return lifecycle;
     }
 
-    public ConsumerRollbackHandler recovery() {
-        return recovery;
+    public ConsumerRollbackHandler rollbackHandler() {
+        return rollbackHandler;
     }
 
     @Override
@@ -82,28 +82,28 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
 
     /** Starts or stops delivery to the application. Takes the lock. */
     public void setStarted(boolean isStarted) {
-        monitor.lock();
+        lock.lock();
         try {
             flow.setStarted(isStarted);
             if (isStarted) {
                 wakeConsumers();
             }
-            monitor.signalArrival();
+            lock.signalArrival();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
     public void wakeConsumers() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         consumers.all().forEach(ClientConsumer::arrived);
-        monitor.signalArrival();
+        lock.signalArrival();
     }
 
     /** Whether delivery to the application is started. Lock held. */
     public boolean isStarted() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return flow.isStarted();
     }
 
@@ -114,8 +114,8 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
      * @throws JMSException if the connection or this consumer has failed permanently
      */
     public InboundDelivery next(ClientConsumer consumer, boolean mayFetch) throws JMSException {
-        assert monitor.isHeld();
-        monitor.checkAlive();
+        assert lock.isHeld();
+        lock.checkAlive();
         if (consumer.failure() != null) {
             throw consumer.failure().toException();
         }
@@ -145,14 +145,14 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
      * @param hasNotWaited whether the receive had no timeout to wait for, as in {@code receiveNoWait}
      */
     public void pollBroker(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (refetch.await() && flow.mayDeliver(consumer)) {
             consumer.prefetch().requestOne(consumer.number(), writer);
         }
         if (!hasNotWaited && !consumer.prefetch().isNone()
                 || !flow.mayDeliver(consumer)
-                || !monitor.isLinked()
-                || link.protocolVersion() < Protocol.HOLD_VERSION) {
+                || !lock.isLinked()
+                || transport.protocolVersion() < Protocol.HOLD_VERSION) {
             return;
         }
         consumer.prefetch().reportStarved(consumer, writer);
@@ -162,24 +162,24 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
                     if (endsCredit) {
                         consumer.prefetch().onEnded();
                         // If the response is late, another receive may be waiting, and needs new credit.
-                        monitor.signalArrival();
+                        lock.signalArrival();
                     }
                 });
-        CloseDeadline limit = link.closeDeadline();
-        if (monitor.awaitAnswer(
-                () -> request.isComplete() || !monitor.isLinked() || monitor.isFailedOrClosed(), limit)) {
+        CloseDeadline deadline = transport.closeDeadline();
+        if (lock.awaitAnswer(
+                () -> request.isComplete() || !lock.isLinked() || lock.isFailedOrClosed(), deadline)) {
             return;
-        } else if (limit.hasRequestTimedOut()) {
+        } else if (deadline.hasRequestTimedOut()) {
             // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
             throw JmsExceptionFactory.of(
-                    ErrorCode.OUTCOME_UNKNOWN, "no response in time: poll for messages waitedMs=" + limit.elapsedMs());
+                    ErrorCode.OUTCOME_UNKNOWN, "no response in time: poll for messages waitedMs=" + deadline.elapsedMs());
         }
-        WaitTimeouts.warn("lookForMessages", limit.elapsedMs());
+        WaitTimeouts.warn("lookForMessages", deadline.elapsedMs());
     }
 
     /** Removes deliveries that have moved to another session. Lock held. */
     void moveAway(ClientConsumer source, List<InboundDelivery> moved) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         source.deliveries().moveAway(moved);
         moved.forEach(source.prefetch()::use);
         if (!source.isClosing()) {
@@ -188,37 +188,37 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     }
 
     /** Adopts deliveries from another session; does nothing if this one was closed meanwhile. Takes the lock. */
-    void adoptLoad(ServerSessionTransferRequest load, Consumer<ClientConsumer> onLoaded) {
-        monitor.lock();
+    void adoptLoad(ServerSessionTransferRequest serverSessionTransferRequest, Consumer<ClientConsumer> onLoaded) {
+        lock.lock();
         try {
-            if (!link.isOpen(session())) {
+            if (!transport.isOpen(session())) {
                 return;
             }
             ClientConsumer loaded = ClientConsumer.loaded(
-                    load.consumer(),
+                    serverSessionTransferRequest.consumer(),
                     this,
-                    load.source().source(),
+                    serverSessionTransferRequest.source().spec(),
                     new PrefetchCredit(uri),
                     consumers.waiting(),
-                    load.chosen());
+                    serverSessionTransferRequest.chosen());
             consumers.add(loaded);
-            link.add(loaded);
+            transport.add(loaded);
             onLoaded.accept(loaded);
-            monitor.signalArrival();
+            lock.signalArrival();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Whether any loaded message has yet to be delivered to the application. Lock held. */
     public boolean hasLoaded() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return consumers.all().stream().anyMatch(each -> each.isLoaded() && hasLoaded(each));
     }
 
     /** Whether this load has messages yet to be delivered to the application. Lock held. */
     public boolean hasLoaded(ClientConsumer loaded) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return loaded.deliveries().hasPrefetched();
     }
 
@@ -228,14 +228,14 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
      * @throws JMSException if the connection has failed permanently
      */
     public InboundDelivery nextLoaded(ClientConsumer loaded) throws JMSException {
-        assert monitor.isHeld();
-        monitor.checkAlive();
+        assert lock.isHeld();
+        lock.checkAlive();
         return flow.mayDeliverLoaded(loaded) ? loaded.deliveries().deliverNext() : null;
     }
 
     /** Flushes the batched DUPS_OK acknowledgements, since no more may follow for a while. Lock held. */
     public void endBatch() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (lazyCount > 0) {
             schedule();
         }
@@ -243,7 +243,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
 
     /** Whether the consumer has failed permanently although its connection has not. Lock held. */
     public boolean hasFailed(ClientConsumer consumer) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return consumer.failure() != null;
     }
 
@@ -258,21 +258,21 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
      * treats it like any expired message. Lock held.
      */
     public void expire(ClientConsumer consumer, InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         consumer.deliveries().expire(delivery);
         writer.expired(consumer.number(), delivery.id());
     }
 
     /** Acknowledges a delivery without waiting; does nothing if it was requeued. Lock held. */
     public void acknowledge(ClientConsumer consumer, InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         consumers.acknowledge(consumer, delivery.id());
         schedule();
     }
 
     /** Like {@link #acknowledge}, but in batches. Lock held. */
     public void acknowledgeLazily(ClientConsumer consumer, InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         consumers.acknowledge(consumer, delivery.id());
         if (++lazyCount >= LAZY_BATCH_COUNT) {
             schedule();
@@ -286,7 +286,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
 
     /** Acknowledges only this delivery, without waiting; does nothing if it was requeued. Lock held. */
     public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (consumer.deliveries().acknowledgeAlone(delivery.id())) {
             acknowledgements.writeOnly(consumer, delivery.id());
         }
@@ -295,15 +295,15 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
     // Called by the event loop; these methods take the lock
 
     @Override
-    public void onDeliveries(InboundDeliveryBatch arrivals, int from, int to) {
-        monitor.lock();
+    public void onDeliveries(InboundDeliveryBatch batch, int from, int to) {
+        lock.lock();
         try {
             for (int i = from; i < to; i++) {
-                onDelivery(arrivals.consumer(i), arrivals.delivery(i));
+                onDelivery(batch.consumer(i), batch.delivery(i));
             }
-            monitor.signalArrival();
+            lock.signalArrival();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -312,7 +312,7 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
             consumer.deliveries().skip(delivery);
             return;
         }
-        if (link.protocolVersion() < Protocol.HOLD_VERSION) {
+        if (transport.protocolVersion() < Protocol.HOLD_VERSION) {
             delivery.ignorePriority();
         }
         consumer.deliveries().add(delivery);
@@ -324,38 +324,38 @@ public final class ClientSessionReceiver implements ConsumerFrameHandler {
 
     @Override
     public void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded) {
-        monitor.lock();
+        lock.lock();
         try {
-            opening.onRefused(consumer, refused);
+            opener.onRefused(consumer, refused);
             if (hasHoldEnded) {
                 // Another consumer may have seen the prefetched messages, so they must be redelivered and flagged.
                 consumers.returnPrefetched(consumer);
-                opening.onHoldEnded(consumer);
+                opener.onHoldEnded(consumer);
             }
             requests.complete(request, null);
             lifecycle.forgetSettled();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     @Override
     public void onHeldRefused(ClientConsumer consumer, Set<Long> refused) {
-        monitor.lock();
+        lock.lock();
         try {
-            opening.onRefused(consumer, refused);
+            opener.onRefused(consumer, refused);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     public void onAcknowledgeConfirmed(long sequence) {
-        monitor.lock();
+        lock.lock();
         try {
             acknowledgements.confirmTo(sequence, this::onConfirmed);
-            monitor.signalResponse();
+            lock.signalResponse();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 

@@ -13,13 +13,13 @@ public final class ConsumerFlowControl {
     /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
     private final List<ClientConsumer> waiting = new ArrayList<>();
 
-    private final XaMessageGroupOrderGuard fence;
+    private final XaMessageGroupOrderGuard orderGuard;
 
     private boolean isStarted;
     private boolean isRecovering;
 
-    public ConsumerFlowControl(ClientFrameWriter writer, XaMessageGroupOrderGuard fence) {
-        this.fence = fence;
+    public ConsumerFlowControl(ClientFrameWriter writer, XaMessageGroupOrderGuard orderGuard) {
+        this.orderGuard = orderGuard;
         this.writer = writer;
     }
 
@@ -45,7 +45,7 @@ public final class ConsumerFlowControl {
     }
 
     public boolean mayDeliver(ClientConsumer consumer) {
-        return isFlowing(consumer) && !fence.isUp();
+        return isFlowing(consumer) && !orderGuard.isUp();
     }
 
     /** Like {@link #mayDeliver}, but ignores the group fence. */
@@ -62,7 +62,7 @@ public final class ConsumerFlowControl {
         if (!isStarted) {
             waiting.removeIf(other -> other == consumer || other.isClosing());
             waiting.add(consumer);
-        } else if (isFlowing(consumer) && !fence.isDraining()) {
+        } else if (isFlowing(consumer) && !orderGuard.isDraining()) {
             consumer.prefetch().grantAll(consumer, writer);
         }
     }

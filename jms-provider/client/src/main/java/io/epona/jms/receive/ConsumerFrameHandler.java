@@ -8,7 +8,7 @@ public interface ConsumerFrameHandler {
     int session();
 
     /** Receives the batch's deliveries from index {@code from} up to, but excluding, {@code to}. */
-    void onDeliveries(InboundDeliveryBatch arrivals, int from, int to);
+    void onDeliveries(InboundDeliveryBatch batch, int from, int to);
 
     /**
      * @param hasHoldEnded whether the consumer's unacknowledged messages were available to other consumers meanwhile

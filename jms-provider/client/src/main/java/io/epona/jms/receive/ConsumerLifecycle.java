@@ -11,44 +11,44 @@ import jakarta.jms.JMSException;
  */
 public final class ConsumerLifecycle {
     private final EponaUri uri;
-    private final ClientSessionLock monitor;
-    private final SessionTransport link;
-    private final ConsumerFrameHandler events;
+    private final ClientSessionLock lock;
+    private final SessionTransport transport;
+    private final ConsumerFrameHandler handler;
     private final SessionConsumerSet consumers;
-    private final ConsumerOpener opening;
+    private final ConsumerOpener opener;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
 
     ConsumerLifecycle(
             EponaUri uri,
-            ClientSessionLock monitor,
-            SessionTransport link,
-            ConsumerFrameHandler events,
+            ClientSessionLock lock,
+            SessionTransport transport,
+            ConsumerFrameHandler handler,
             SessionConsumerSet consumers,
-            ConsumerOpener opening,
+            ConsumerOpener opener,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
         this.uri = uri;
-        this.monitor = monitor;
-        this.link = link;
-        this.events = events;
+        this.lock = lock;
+        this.transport = transport;
+        this.handler = handler;
         this.consumers = consumers;
-        this.opening = opening;
+        this.opener = opener;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
     }
 
     /** Blocks until the broker has accepted the consumer. */
-    public ClientConsumer open(ConsumerDestinationSpec source) throws JMSException {
-        String what = "open consumer destination=" + source.destination() + " subscription=" + source.subscription();
-        monitor.lock();
+    public ClientConsumer open(ConsumerDestinationSpec spec) throws JMSException {
+        String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
+        lock.lock();
         ClientConsumer consumer =
-                new ClientConsumer(link.nextConsumer(), events, source, new PrefetchCredit(uri), consumers.waiting());
+                new ClientConsumer(transport.nextConsumer(), handler, spec, new PrefetchCredit(uri), consumers.waiting());
         try {
-            monitor.await(() -> monitor.isLinked() && !requests.isSealed(), monitor.responseWait(what));
+            lock.await(() -> lock.isLinked() && !requests.isSealed(), lock.responseWait(what));
             consumers.add(consumer);
-            link.add(consumer);
-            opening.open(consumer);
+            transport.add(consumer);
+            opener.open(consumer);
             requests.await(consumer.openRequest(), what);
             consumer.openRequest().throwIfRejected();
             return consumer;
@@ -56,14 +56,14 @@ public final class ConsumerLifecycle {
             abortOpen(consumer);
             throw e;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Cleans up after a failed open: the application got an exception, but the broker may have opened the consumer. */
     private void abortOpen(ClientConsumer consumer) {
         RequestsAwaitingResponse.Request request = consumer.openRequest();
-        if (request != null && !monitor.hasFailed()) {
+        if (request != null && !lock.hasFailed()) {
             consumer.moveTo(ClientConsumer.State.CLOSING);
             if (request.rejection() == null) {
                 beginClose(consumer);
@@ -79,19 +79,19 @@ public final class ConsumerLifecycle {
      * consumer.
      */
     public void close(ClientConsumer consumer) {
-        monitor.lock();
+        lock.lock();
         try {
-            if (!consumer.isClosing() && !monitor.hasFailed() && !requests.isSealed()) {
+            if (!consumer.isClosing() && !lock.hasFailed() && !requests.isSealed()) {
                 acknowledgements.writeAndRequestConfirmation();
                 beginEnd(consumer);
-                monitor.signalArrival();
+                lock.signalArrival();
             }
-            monitor.awaitAnswer(
-                    () -> consumer.state() == ClientConsumer.State.CLOSED || !monitor.isOnLink(),
-                    link.closeDeadline(),
+            lock.awaitAnswer(
+                    () -> consumer.state() == ClientConsumer.State.CLOSED || !lock.isOnLink(),
+                    transport.closeDeadline(),
                     "consumerClose");
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -106,7 +106,7 @@ public final class ConsumerLifecycle {
 
     /** Closes all consumers without waiting, so that other consumers get their prefetched messages. Lock held. */
     public void beginCloseAll() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         acknowledgements.writeAndRequestConfirmation();
         for (ClientConsumer consumer : consumers.all()) {
             if (!consumer.isClosing()) {
@@ -135,7 +135,7 @@ public final class ConsumerLifecycle {
 
     /** Removes closed consumers whose deliveries are all settled. Lock held. */
     public void forgetSettled() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         consumers.all().forEach(this::forgetIfSettled);
     }
 
@@ -144,15 +144,15 @@ public final class ConsumerLifecycle {
         // still find it: the session waits for that, and the broker keeps it open until it is closed again.
         if (consumer.state() == ClientConsumer.State.CLOSED
                 && consumer.deliveries().count() == 0
-                && !opening.isAwaiting(consumer)) {
+                && !opener.isAwaiting(consumer)) {
             consumers.remove(consumer);
-            link.remove(consumer);
+            transport.remove(consumer);
         }
     }
 
     /** Whether the session has consumers, counting closed ones that are not yet settled. Lock held. */
     public boolean hasConsumers() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return !consumers.isEmpty();
     }
 }

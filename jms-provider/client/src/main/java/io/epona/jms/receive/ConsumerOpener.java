@@ -19,7 +19,7 @@ public final class ConsumerOpener {
     private final int sessionNumber;
     private final EponaUri uri;
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
@@ -33,7 +33,7 @@ public final class ConsumerOpener {
             int sessionNumber,
             EponaUri uri,
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests,
@@ -41,7 +41,7 @@ public final class ConsumerOpener {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
@@ -75,7 +75,7 @@ public final class ConsumerOpener {
                 }
                 // A restarted broker knows nothing of a non-durable subscription's deliveries, and may have reused
                 // their message numbers.
-                open(consumer, true, isSameRun || consumer.source().survivesRestart());
+                open(consumer, true, isSameRun || consumer.spec().survivesRestart());
             }
         }
     }
@@ -86,7 +86,7 @@ public final class ConsumerOpener {
     }
 
     private void open(ClientConsumer consumer, boolean isResumed, boolean isHolding) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         RequestsAwaitingResponse.Request request = consumer.openRequest();
         if (request == null || request.isComplete()) {
             request = requests.addFrameless(() -> onAnswered(consumer));
@@ -135,7 +135,7 @@ public final class ConsumerOpener {
      */
     void onHoldEnded(ClientConsumer consumer) {
         // A restart ends the hold of a non-durable subscription at once, and must not fail all its transactions.
-        if (consumer.source().survivesRestart()) {
+        if (consumer.spec().survivesRestart()) {
             onRefused(consumer, consumer.deliveries().lostNonPersistentIds());
         }
     }
@@ -170,7 +170,7 @@ public final class ConsumerOpener {
         }
         flow.grant(consumer);
         consumer.arrived();
-        monitor.signalArrival();
+        lock.signalArrival();
     }
 
     private void onRefused(ClientConsumer consumer, ClientErrorCodeAndText rejection) {
@@ -181,7 +181,7 @@ public final class ConsumerOpener {
         } else if (consumer.state() == ClientConsumer.State.OPEN) {
             consumer.fail(rejection);
             consumer.arrived();
-            monitor.signalArrival();
+            lock.signalArrival();
             onConsumerLost.accept(rejection);
         }
     }

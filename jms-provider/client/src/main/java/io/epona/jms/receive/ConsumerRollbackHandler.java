@@ -9,7 +9,7 @@ import io.epona.jms.session.OutgoingFrame;
  */
 public final class ConsumerRollbackHandler {
     private final int sessionNumber;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final AcknowledgementBatcher acknowledgements;
@@ -17,13 +17,13 @@ public final class ConsumerRollbackHandler {
 
     ConsumerRollbackHandler(
             int sessionNumber,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             AcknowledgementBatcher acknowledgements,
             ConsumerLifecycle lifecycle) {
         this.sessionNumber = sessionNumber;
-        this.monitor = monitor;
+        this.lock = lock;
         this.consumers = consumers;
         this.flow = flow;
         this.acknowledgements = acknowledgements;
@@ -32,7 +32,7 @@ public final class ConsumerRollbackHandler {
 
     /** Starts returning all unacknowledged deliveries; those that arrive from now on are dropped. Lock held. */
     public void beginRecovery() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         acknowledgements.write();
         consumers.returnOvertaken();
         flow.setRecovering(true);
@@ -44,15 +44,15 @@ public final class ConsumerRollbackHandler {
 
     /** Builds the recover request, which reports what the application has received. Lock held. */
     public OutgoingFrame recoverFrame(int request) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return SessionRequestEncoder.recover(request, sessionNumber, consumers.deliveredRanges());
     }
 
     /** Called once the broker has requeued the deliveries. Lock held. */
     public void endRecovery(boolean isTransacted) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         flow.setRecovering(false);
-        consumers.fence().lower();
+        consumers.orderGuard().lower();
         for (ClientConsumer consumer : consumers.all()) {
             if (isTransacted) {
                 consumer.deliveries().releaseAll();
@@ -64,6 +64,6 @@ public final class ConsumerRollbackHandler {
             consumer.arrived();
         }
         lifecycle.forgetSettled();
-        monitor.signalArrival();
+        lock.signalArrival();
     }
 }

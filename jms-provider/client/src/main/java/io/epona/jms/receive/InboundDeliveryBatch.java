@@ -39,7 +39,7 @@ public final class InboundDeliveryBatch {
             warmCache();
             for (int from = 0, to; from < count; from = to) {
                 to = endOfSession(from);
-                consumers[from].events().onDeliveries(this, from, to);
+                consumers[from].handler().onDeliveries(this, from, to);
             }
         } finally {
             count = 0;
@@ -51,7 +51,7 @@ public final class InboundDeliveryBatch {
     /** Returns the exclusive end of the run of deliveries, starting at this index, that belong to one session. */
     private int endOfSession(int from) {
         int to = from + 1;
-        while (to < count && consumers[to].events() == consumers[from].events()) {
+        while (to < count && consumers[to].handler() == consumers[from].handler()) {
             to++;
         }
         return to;

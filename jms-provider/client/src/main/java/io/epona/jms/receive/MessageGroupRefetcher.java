@@ -9,22 +9,22 @@ import jakarta.jms.JMSException;
  * session lock.
  */
 final class MessageGroupRefetcher {
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
-    private final XaMessageGroupOrderGuard fence;
+    private final XaMessageGroupOrderGuard orderGuard;
 
     MessageGroupRefetcher(
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests) {
-        this.monitor = monitor;
+        this.lock = lock;
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
-        this.fence = consumers.fence();
+        this.orderGuard = consumers.orderGuard();
     }
 
     /**
@@ -32,13 +32,13 @@ final class MessageGroupRefetcher {
      * would resend the returned messages among later ones that are still in transit.
      */
     void beginIfFenced(ClientConsumer asking) {
-        if (!fence.isUp() || fence.isDraining() || !flow.isFlowing(asking)) {
+        if (!orderGuard.isUp() || orderGuard.isDraining() || !flow.isFlowing(asking)) {
             return;
         }
-        fence.lower();
+        orderGuard.lower();
         for (ClientConsumer consumer : consumers.all()) {
             if (!consumer.isClosing()) {
-                fence.beginDrain();
+                orderGuard.beginDrain();
                 consumer.prefetch().revoke();
                 requests.begin(
                         number -> SessionRequestEncoder.look(number, consumer.number(), true),
@@ -49,24 +49,24 @@ final class MessageGroupRefetcher {
 
     private void onDrained(ClientConsumer consumer) {
         consumers.returnPrefetched(consumer);
-        fence.endDrain();
-        if (!fence.isDraining()) {
+        orderGuard.endDrain();
+        if (!orderGuard.isDraining()) {
             for (ClientConsumer each : consumers.all()) {
                 flow.grant(each);
                 each.arrived();
             }
-            monitor.signalArrival();
+            lock.signalArrival();
         }
     }
 
     /** Blocks until a running refetch ends or the link is lost; returns whether one was running. */
     boolean await() throws JMSException {
-        if (!fence.isDraining()) {
+        if (!orderGuard.isDraining()) {
             return false;
         }
-        monitor.awaitUninterruptibly(
-                () -> !fence.isDraining() || !monitor.isLinked() || monitor.isFailedOrClosed(),
-                monitor.responseWait("return prefetched messages"));
+        lock.awaitUninterruptibly(
+                () -> !orderGuard.isDraining() || !lock.isLinked() || lock.isFailedOrClosed(),
+                lock.responseWait("return prefetched messages"));
         return true;
     }
 }

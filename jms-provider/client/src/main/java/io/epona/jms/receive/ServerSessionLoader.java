@@ -16,22 +16,22 @@ import java.util.function.Consumer;
  */
 public final class ServerSessionLoader {
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
-    private final SessionTransport link;
+    private final ClientSessionLock lock;
+    private final SessionTransport transport;
     private final RequestsAwaitingResponse requests;
     private final ClientSessionReceiver receiving;
     private final ConsumerFlowControl flow;
 
     public ServerSessionLoader(
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
-            SessionTransport link,
+            ClientSessionLock lock,
+            SessionTransport transport,
             RequestsAwaitingResponse requests,
             ClientSessionReceiver receiving,
             ConsumerFlowControl flow) {
         this.writer = writer;
-        this.monitor = monitor;
-        this.link = link;
+        this.lock = lock;
+        this.transport = transport;
         this.requests = requests;
         this.receiving = receiving;
         this.flow = flow;
@@ -39,8 +39,8 @@ public final class ServerSessionLoader {
 
     /** Whether there are messages to load now. Lock held. */
     public boolean isDue(ClientConsumer source) {
-        assert monitor.isHeld();
-        if (!monitor.isLinked() || !flow.mayDeliver(source)) {
+        assert lock.isHeld();
+        if (!lock.isLinked() || !flow.mayDeliver(source)) {
             return false;
         } else if (!source.deliveries().hasPrefetched()) {
             source.prefetch().requestOne(source.number(), writer);
@@ -51,11 +51,11 @@ public final class ServerSessionLoader {
 
     /** Like {@link #isDue}, but takes the lock. */
     public boolean isDueNow(ClientConsumer source) {
-        monitor.lock();
+        lock.lock();
         try {
             return isDue(source);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -70,19 +70,19 @@ public final class ServerSessionLoader {
     public boolean load(
             ClientConsumer source, ClientSessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
             throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
-            int number = link.nextConsumer();
-            ServerSessionTransferRequest load = new ServerSessionTransferRequest(
+            int number = transport.nextConsumer();
+            ServerSessionTransferRequest request = new ServerSessionTransferRequest(
                     source, target.session(), number, Math.min(limit, Protocol.MAX_GROUP_COUNT));
-            load.askWith(requests.begin(
-                    id -> SessionRequestEncoder.load(id, load), () -> onAnswered(load, target, onLoaded)));
-            monitor.awaitUninterruptibly(
-                    load.request()::isComplete, ClientSessionLock.Wait.unlimited("load a server session"));
-            load.request().throwIfRejected();
-            return !load.chosen().isEmpty();
+            request.askWith(requests.begin(
+                    id -> SessionRequestEncoder.load(id, request), () -> onAnswered(request, target, onLoaded)));
+            lock.awaitUninterruptibly(
+                    request.request()::isComplete, ClientSessionLock.Wait.unlimited("load a server session"));
+            request.request().throwIfRejected();
+            return !request.chosen().isEmpty();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -90,11 +90,11 @@ public final class ServerSessionLoader {
      * Runs in the same event loop task as the response, so that a resume sees the deliveries in exactly one session.
      */
     private void onAnswered(
-            ServerSessionTransferRequest load, ClientSessionReceiver target, Consumer<ClientConsumer> onLoaded) {
-        List<InboundDelivery> moved = load.chosen();
-        if (load.request().rejection() == null && !moved.isEmpty()) {
-            receiving.moveAway(load.source(), moved);
-            target.adoptLoad(load, onLoaded);
+            ServerSessionTransferRequest request, ClientSessionReceiver target, Consumer<ClientConsumer> onLoaded) {
+        List<InboundDelivery> moved = request.chosen();
+        if (request.request().rejection() == null && !moved.isEmpty()) {
+            receiving.moveAway(request.source(), moved);
+            target.adoptLoad(request, onLoaded);
         }
     }
 }

@@ -17,7 +17,7 @@ public final class SessionConsumerSet {
     private final ChunkedQueue<ClientConsumer> marked = new ChunkedQueue<>();
 
     private final PrefetchSlotTable waiting = new PrefetchSlotTable();
-    private final XaMessageGroupOrderGuard fence = new XaMessageGroupOrderGuard();
+    private final XaMessageGroupOrderGuard orderGuard = new XaMessageGroupOrderGuard();
     private final ClientFrameWriter writer;
 
     public SessionConsumerSet(ClientFrameWriter writer) {
@@ -29,8 +29,8 @@ public final class SessionConsumerSet {
         return waiting;
     }
 
-    public XaMessageGroupOrderGuard fence() {
-        return fence;
+    public XaMessageGroupOrderGuard orderGuard() {
+        return orderGuard;
     }
 
     void add(ClientConsumer consumer) {

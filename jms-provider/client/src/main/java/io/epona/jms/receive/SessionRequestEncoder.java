@@ -68,17 +68,17 @@ public final class SessionRequestEncoder {
             EponaUri uri,
             boolean isResumed,
             DeliveriesReclaimedOnResume.Piece held) {
-        ConsumerDestinationSpec source = consumer.source();
-        SubscriptionOptions options = source.options();
+        ConsumerDestinationSpec spec = consumer.spec();
+        SubscriptionOptions options = spec.options();
         long nextDeliveryId = consumer.deliveries().nextId();
-        byte[] selector = source.selector().getBytes(StandardCharsets.UTF_8);
+        byte[] selector = spec.selector().getBytes(StandardCharsets.UTF_8);
         int maxLength = FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH + HELD_LENGTH * held.count() + selector.length;
         return new OutgoingFrame(maxLength, (buffer, offset, header) -> {
             OpenConsumerEncoder open = new OpenConsumerEncoder().wrapAndApplyHeader(buffer, offset, header);
             open.request(request)
                     .session(session)
                     .consumer(consumer.number())
-                    .destinationKind(source.kind())
+                    .destinationKind(spec.kind())
                     .nextDeliveryId(nextDeliveryId)
                     .heldMore(held.countBehind())
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
@@ -91,15 +91,15 @@ public final class SessionRequestEncoder {
                     .shared(options.isShared())
                     .noLocal(options.isNoLocal())
                     .noReplace(uri.option(UriOption.REPLACE_SUBSCRIPTIONS) == 0)
-                    .loads(source.isLoading());
+                    .loads(spec.isLoading());
             OpenConsumerEncoder.HeldEncoder group = open.heldCount(held.count());
             for (int i = held.from(); i < held.to(); i++) {
                 group.next()
                         .deliveryId(held.all().id(i))
                         .messageNumber(held.all().messageNumber(i));
             }
-            open.destination(source.destination())
-                    .subscription(source.subscription())
+            open.destination(spec.destination())
+                    .subscription(spec.subscription())
                     .putSelector(selector, 0, selector.length);
             return Protocol.HEADER_LENGTH + open.encodedLength();
         });
@@ -149,15 +149,15 @@ public final class SessionRequestEncoder {
     }
 
     /** The deliveries are chosen each time the frame is encoded. */
-    static OutgoingFrame load(int request, ServerSessionTransferRequest load) {
-        int maxLength = FIXED_LENGTH + LOADED_LENGTH * load.limit();
+    static OutgoingFrame load(int request, ServerSessionTransferRequest serverSessionTransferRequest) {
+        int maxLength = FIXED_LENGTH + LOADED_LENGTH * serverSessionTransferRequest.limit();
         return new OutgoingFrame(maxLength, (buffer, offset, header) -> {
-            List<InboundDelivery> deliveries = load.choose();
+            List<InboundDelivery> deliveries = serverSessionTransferRequest.choose();
             LoadEncoder frame = new LoadEncoder().wrapAndApplyHeader(buffer, offset, header);
             frame.request(request)
-                    .source(load.source().number())
-                    .session(load.session())
-                    .consumer(load.consumer());
+                    .source(serverSessionTransferRequest.source().number())
+                    .session(serverSessionTransferRequest.session())
+                    .consumer(serverSessionTransferRequest.consumer());
             LoadEncoder.DeliveriesEncoder group = frame.deliveriesCount(deliveries.size());
             for (InboundDelivery delivery : deliveries) {
                 group.next().deliveryId(delivery.id());

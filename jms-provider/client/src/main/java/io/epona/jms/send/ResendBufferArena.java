@@ -59,8 +59,8 @@ public final class ResendBufferArena {
         current = null;
     }
 
-    public void release(MessageCopy piece) {
-        Chunk chunk = piece.chunk;
+    public void release(MessageCopy copy) {
+        Chunk chunk = copy.chunk;
         if (--chunk.pieceCount == 0) {
             chunk.end = 0;
             if (chunk != current && chunk.bytes.length == CHUNK_LENGTH && spare.size() < SPARE_LIMIT) {

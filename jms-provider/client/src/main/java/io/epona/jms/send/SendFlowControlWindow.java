@@ -37,7 +37,7 @@ public final class SendFlowControlWindow {
 
     private final int sessionNumber;
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
@@ -60,12 +60,12 @@ public final class SendFlowControlWindow {
     /** The shortest time for which one of this session's brokers remembers a lost producer. */
     private long retentionMs = Long.MAX_VALUE;
 
-    public SendFlowControlWindow(int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor) {
+    public SendFlowControlWindow(int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock lock) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.log = new UnconfirmedSendLog(
-                uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(monitor::nowNs));
+                uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(lock::nowNs));
         this.sendTimeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
     }
 
@@ -75,7 +75,7 @@ public final class SendFlowControlWindow {
 
     /** Whether the session is connected and has credit. */
     public boolean hasRoom() {
-        return creditBytes > 0 && monitor.isLinked();
+        return creditBytes > 0 && lock.isLinked();
     }
 
     /**
@@ -84,9 +84,9 @@ public final class SendFlowControlWindow {
      * @param hasRoomHere whether the message may be buffered until the reconnect
      */
     public void awaitRoom(String destination, BooleanSupplier hasRoomHere) throws JMSException {
-        assert monitor.isHeld();
-        monitor.await(
-                () -> hasRoom() || !monitor.isLinked() && !monitor.hasFailed() && hasRoomHere.getAsBoolean(),
+        assert lock.isHeld();
+        lock.await(
+                () -> hasRoom() || !lock.isLinked() && !lock.hasFailed() && hasRoomHere.getAsBoolean(),
                 new ClientSessionLock.Wait(
                         sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
     }
@@ -142,7 +142,7 @@ public final class SendFlowControlWindow {
      */
     public long sendConfirmed(EncodedMessageSlice message, boolean isAwaited) {
         UnconfirmedSendOrCommit.Message sent = log.addSend(message);
-        if (monitor.isLinked()) {
+        if (lock.isLinked()) {
             write(sent, isAwaited);
         } else {
             offlineBufferBytes -= message.length();
@@ -153,7 +153,7 @@ public final class SendFlowControlWindow {
 
     public void sendTransacted(EncodedMessageSlice message) {
         int place = log.addTransacted(message);
-        if (monitor.isLinked()) {
+        if (lock.isLinked()) {
             writeTransacted(message, place);
         } else {
             sendLater(log.last());
@@ -162,7 +162,7 @@ public final class SendFlowControlWindow {
 
     /** Unsettled sends are replayed on the next link; if a replay is in progress, this one is appended to it. */
     private void sendLater(UnconfirmedSendOrCommit sent) {
-        if (monitor.phase() == SessionPhase.REPLAYING) {
+        if (lock.phase() == SessionPhase.REPLAYING) {
             toReplay.add(sent);
         }
     }
@@ -194,7 +194,7 @@ public final class SendFlowControlWindow {
     /** Blocks until the outcome is known. Returns the rejection, to one caller only, or null on success. */
     public ClientErrorCodeAndText awaitOutcome(long sequence, String what) throws JMSException {
         if (!log.isSettled(sequence)) {
-            monitor.await(() -> log.isSettled(sequence), monitor.outcomeWait(what));
+            lock.await(() -> log.isSettled(sequence), lock.outcomeWait(what));
         }
         return log.takeRejection(sequence);
     }
@@ -267,7 +267,7 @@ public final class SendFlowControlWindow {
 
     private void write(UnconfirmedSendOrCommit sent, boolean isAwaited) {
         if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-            EncodedMessageSlice bytes = message.piece().bytes();
+            EncodedMessageSlice bytes = message.copy().bytes();
             creditBytes -= writer.send(sessionNumber, message.isTransacted(), message.sequence(), bytes, isAwaited);
             writtenTo = message.isTransacted() ? writtenTo : Math.max(writtenTo, message.sequence());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {

@@ -99,7 +99,7 @@ public final class UnconfirmedSendLog {
         long bytes = 0;
         for (UnconfirmedSendOrCommit sent : snapshot()) {
             if (sent instanceof UnconfirmedSendOrCommit.Message message && !message.isTransacted()) {
-                bytes += message.piece().length();
+                bytes += message.copy().length();
             }
         }
         return bytes;
@@ -178,7 +178,7 @@ public final class UnconfirmedSendLog {
 
     private void release(UnconfirmedSendOrCommit sent) {
         if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-            arena.release(message.piece());
+            arena.release(message.copy());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
             commit.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
         }
@@ -239,7 +239,7 @@ public final class UnconfirmedSendLog {
             if (sent instanceof UnconfirmedSendOrCommit.Message message
                     && !message.isTransacted()
                     && message.sequence() <= last
-                    && !message.piece().bytes().isPersistent()) {
+                    && !message.copy().bytes().isPersistent()) {
                 release(sent);
                 sent = new UnconfirmedSendOrCommit.Commit(message.sequence(), 0, List.of());
             }

@@ -9,7 +9,7 @@ sealed interface UnconfirmedSendOrCommit {
     long settledBy();
 
     /** A persistent message, or any message of a transaction, which its commit settles. */
-    record Message(long settledBy, long sequence, boolean isTransacted, ResendBufferArena.MessageCopy piece)
+    record Message(long settledBy, long sequence, boolean isTransacted, ResendBufferArena.MessageCopy copy)
             implements UnconfirmedSendOrCommit {}
 
     /** The commit of a transaction. */

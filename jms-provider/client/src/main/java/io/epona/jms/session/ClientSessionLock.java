@@ -226,16 +226,16 @@ public final class ClientSessionLock {
     }
 
     /** Whether a close with this deadline would have stopped waiting. */
-    public boolean isOutOfTime(CloseDeadline limit) {
-        return limit.extend(progressNs).remainingNs(isReachable, reachableSinceNs) <= 0;
+    public boolean isOutOfTime(CloseDeadline deadline) {
+        return deadline.extend(progressNs).remainingNs(isReachable, reachableSinceNs) <= 0;
     }
 
     /**
      * Waits for a response during a close. Ignores interrupts and restores the interrupt flag on return. Returns false
      * on a timeout or a permanent connection failure; the caller must report a timeout.
      */
-    public boolean awaitAnswer(BooleanSupplier isDone, CloseDeadline limit) {
-        return awaitResponse(() -> isDone.getAsBoolean() || failure != null, limit) && isDone.getAsBoolean();
+    public boolean awaitAnswer(BooleanSupplier isDone, CloseDeadline deadline) {
+        return awaitResponse(() -> isDone.getAsBoolean() || failure != null, deadline) && isDone.getAsBoolean();
     }
 
     /**
@@ -244,9 +244,9 @@ public final class ClientSessionLock {
      *
      * @param what names the awaited event in the log
      */
-    public void awaitAnswer(BooleanSupplier isDone, CloseDeadline limit, String what) {
-        if (!awaitResponse(() -> isDone.getAsBoolean() || isFailedOrClosed(), limit)) {
-            WaitTimeouts.warn(what, limit.elapsedMs());
+    public void awaitAnswer(BooleanSupplier isDone, CloseDeadline deadline, String what) {
+        if (!awaitResponse(() -> isDone.getAsBoolean() || isFailedOrClosed(), deadline)) {
+            WaitTimeouts.warn(what, deadline.elapsedMs());
         }
     }
 
@@ -257,11 +257,11 @@ public final class ClientSessionLock {
      * @param what names the awaited event in the log
      * @return whether the condition holds
      */
-    public boolean awaitArrival(BooleanSupplier isDone, CloseDeadline limit, String what) {
+    public boolean awaitArrival(BooleanSupplier isDone, CloseDeadline deadline, String what) {
         assert isHeld();
-        boolean isInTime = awaitArrivalWithin(isDone, limit);
+        boolean isInTime = awaitArrivalWithin(isDone, deadline);
         if (!isInTime) {
-            WaitTimeouts.warn(what, limit.elapsedMs());
+            WaitTimeouts.warn(what, deadline.elapsedMs());
         }
         return isInTime;
     }
@@ -282,16 +282,16 @@ public final class ClientSessionLock {
         public void await(long timeoutNs) throws InterruptedException;
     }
 
-    private boolean awaitResponse(BooleanSupplier isDone, CloseDeadline limit) {
+    private boolean awaitResponse(BooleanSupplier isDone, CloseDeadline deadline) {
         return await(
                 isDone,
-                () -> limit.extend(progressNs).remainingForResponseNs(isReachable, reachableSinceNs),
+                () -> deadline.extend(progressNs).remainingForResponseNs(isReachable, reachableSinceNs),
                 this::awaitAnswer);
     }
 
-    private boolean awaitArrivalWithin(BooleanSupplier isDone, CloseDeadline limit) {
+    private boolean awaitArrivalWithin(BooleanSupplier isDone, CloseDeadline deadline) {
         return await(
-                isDone, () -> limit.extend(progressNs).remainingNs(isReachable, reachableSinceNs), this::awaitArrival);
+                isDone, () -> deadline.extend(progressNs).remainingNs(isReachable, reachableSinceNs), this::awaitArrival);
     }
 
     private boolean await(BooleanSupplier isDone, LongSupplier remaining, Turn turn) {

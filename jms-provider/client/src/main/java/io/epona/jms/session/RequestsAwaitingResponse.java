@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
 /** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
 public final class RequestsAwaitingResponse {
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
     private boolean isSealed;
@@ -18,9 +18,9 @@ public final class RequestsAwaitingResponse {
     private Request close;
 
     /** @param numbers supplies request numbers that are unique within the connection */
-    public RequestsAwaitingResponse(ClientFrameWriter writer, ClientSessionLock monitor, IntSupplier numbers) {
+    public RequestsAwaitingResponse(ClientFrameWriter writer, ClientSessionLock lock, IntSupplier numbers) {
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.numbers = numbers;
     }
 
@@ -98,12 +98,12 @@ public final class RequestsAwaitingResponse {
     }
 
     private Request begin(IntFunction<OutgoingFrame> frame, Runnable onAnswer, boolean isAwaited) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         if (isSealed) {
             return new Request(0, null, onAnswer);
         }
         Request request = add(frame, onAnswer);
-        if (monitor.isLinked()) {
+        if (lock.isLinked()) {
             request.write(writer, isAwaited);
         }
         return request;
@@ -116,7 +116,7 @@ public final class RequestsAwaitingResponse {
      * @param closeRequest null if the close of the connection closes the session
      */
     public void seal(Request closeRequest) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         isSealed = true;
         close = closeRequest;
     }
@@ -139,23 +139,23 @@ public final class RequestsAwaitingResponse {
 
     /** Blocks until the request has succeeded or was rejected. */
     public void await(Request request, String what) throws JMSException {
-        monitor.await(request::isComplete, monitor.responseWait(what));
+        lock.await(request::isComplete, lock.responseWait(what));
     }
 
     /** Like {@link #await}, but ignores interrupts. */
     public void awaitUninterruptibly(Request request, String what) throws JMSException {
-        monitor.awaitUninterruptibly(request::isComplete, monitor.responseWait(what));
+        lock.awaitUninterruptibly(request::isComplete, lock.responseWait(what));
     }
 
     /** Completes a request. A response to a request that is no longer pending is ignored. */
     public void complete(int number, ClientErrorCodeAndText refusal) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         Request request = open.remove(number);
         if (request != null) {
             request.isComplete = true;
             request.rejection = refusal;
             request.onAnswer.run();
-            monitor.signalResponse();
+            lock.signalResponse();
         }
     }
 

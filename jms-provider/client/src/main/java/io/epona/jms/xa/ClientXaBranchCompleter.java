@@ -18,18 +18,18 @@ final class ClientXaBranchCompleter {
     /** How often the broker may find the branch incomplete, which happens while sessions are still resuming. */
     private static final int MAX_ATTEMPTS = 5;
 
-    private final XaParticipantRegistry shared;
-    private final SessionXaBranches requester;
+    private final XaParticipantRegistry xaParticipantRegistry;
+    private final SessionXaBranches branches;
     private final BranchXid xid;
     private final List<SessionXaBranches> participants;
 
     /** @param own the session that the transaction manager called */
-    ClientXaBranchCompleter(SessionXaBranches own, XaParticipantRegistry shared, BranchXid xid) {
-        this.shared = shared;
+    ClientXaBranchCompleter(SessionXaBranches own, XaParticipantRegistry xaParticipantRegistry, BranchXid xid) {
+        this.xaParticipantRegistry = xaParticipantRegistry;
         this.xid = xid;
-        this.participants = shared.of(xid);
+        this.participants = xaParticipantRegistry.of(xid);
         // The other sessions have their own connections, which may still work.
-        this.requester = own.hasFailed() && !participants.isEmpty() ? participants.get(0) : own;
+        this.branches = own.hasFailed() && !participants.isEmpty() ? participants.get(0) : own;
     }
 
     /** Returns {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}. */
@@ -38,7 +38,7 @@ final class ClientXaBranchCompleter {
                 switch (verb) {
                     case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
                     case ROLLBACK -> rollBack();
-                    default -> requester.requests().request(verb, xid, 0);
+                    default -> branches.requests().request(verb, xid, 0);
                 };
         boolean isPrepared = verb == BranchVerb.PREPARE && response.code() == XAResource.XA_OK;
         boolean isCommittedBefore = response.code() == XAException.XA_HEURCOM;
@@ -51,7 +51,7 @@ final class ClientXaBranchCompleter {
             }
         }
         if (!isPrepared && isOver(response.code())) {
-            shared.remove(xid);
+            xaParticipantRegistry.remove(xid);
             for (SessionXaBranches each : participants) {
                 notifyCompleted(each, isUndone);
             }
@@ -80,19 +80,19 @@ final class ClientXaBranchCompleter {
     }
 
     private XaResponse requestWithParts(BranchVerb verb) throws JMSException {
-        shared.onRequested(xid, verb);
+        xaParticipantRegistry.onRequested(xid, verb);
         participants.forEach(each -> each.onCompletionRequested(xid));
         for (int attempt = 1; ; attempt++) {
             int parts = 0;
             boolean isBehind = false;
             for (SessionXaBranches each : participants) {
                 // On a shared socket, frame order saves a round trip. That does not hold after an outage.
-                parts += each.awaitParts(xid, attempt == 1 ? requester.writer() : null);
+                parts += each.awaitParts(xid, attempt == 1 ? branches.writer() : null);
                 isBehind |= attempt == 1 && each.ends().hasOpen();
             }
             // The broker may still have the parts of failed sessions, unless it was restarted.
-            int lostParts = shared.lostParts(xid);
-            XaResponse response = requester.requests().request(verb, xid, parts + lostParts);
+            int lostParts = xaParticipantRegistry.lostParts(xid);
+            XaResponse response = branches.requests().request(verb, xid, parts + lostParts);
             boolean isIncomplete = response.code() == XAException.XA_RETRY
                     || parts + lostParts > 0 && response.isUnknownBranch()
                     || isBehind && response.code() == XAException.XAER_PROTO;
@@ -109,10 +109,10 @@ final class ClientXaBranchCompleter {
      * committed it: no transaction manager decides to commit while its prepare is unanswered.
      */
     private XaResponse abort(XaResponse last, int rollbackCode) throws JMSException {
-        if (!requester.requests().request(BranchVerb.ROLLBACK, xid, 0).isUnknownBranch()) {
+        if (!branches.requests().request(BranchVerb.ROLLBACK, xid, 0).isUnknownBranch()) {
             return XaResponse.rolledBack(rollbackCode, "branch could not be completed: " + last.text());
         }
-        return shared.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)
+        return xaParticipantRegistry.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)
                 ? XaResponse.hazard(xid)
                 : XaResponse.rolledBack(rollbackCode, "branch could not be prepared, and is gone: xid=" + xid);
     }
@@ -131,7 +131,7 @@ final class ClientXaBranchCompleter {
             }
         }
         XaResponse response = null;
-        for (SessionXaBranches each : speakers.isEmpty() ? List.of(requester) : speakers) {
+        for (SessionXaBranches each : speakers.isEmpty() ? List.of(branches) : speakers) {
             response = each.requests().request(BranchVerb.ROLLBACK, xid, 0);
         }
         return response.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(response) : response;
@@ -145,18 +145,18 @@ final class ClientXaBranchCompleter {
      * @param notFound the response to the rollback
      */
     private XaResponse queryOutcome(XaResponse notFound) throws JMSException {
-        if (requester.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK) {
+        if (branches.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK) {
             // The prepare of an empty branch counts as a commit too. The broker may forget between the two requests.
-            XaResponse prepared = requester.requests().request(BranchVerb.PREPARE, xid, 0);
+            XaResponse prepared = branches.requests().request(BranchVerb.PREPARE, xid, 0);
             if (prepared.code() == XAResource.XA_RDONLY) {
                 return XaResponse.OK;
             } else if (!prepared.isUnknownBranch()) {
                 return new XaResponse(XAException.XA_HEURCOM, "branch was committed: xid=" + xid);
             }
         }
-        if (shared.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)) {
+        if (xaParticipantRegistry.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)) {
             return XaResponse.hazard(xid);
         }
-        return shared.wasRequested(xid, BranchVerb.PREPARE) ? notFound : XaResponse.OK;
+        return xaParticipantRegistry.wasRequested(xid, BranchVerb.PREPARE) ? notFound : XaResponse.OK;
     }
 }

@@ -11,10 +11,10 @@ import javax.transaction.xa.XAException;
 /** A session's ended parts of XA branches that are not yet prepared, in order. Guarded by the session lock. */
 final class EndedXaBranchParts implements Iterable<SessionXaBranchPart> {
     private final List<SessionXaBranchPart> parts = new ArrayList<>();
-    private final XaMessageGroupOrderGuard fence;
+    private final XaMessageGroupOrderGuard orderGuard;
 
-    EndedXaBranchParts(XaMessageGroupOrderGuard fence) {
-        this.fence = fence;
+    EndedXaBranchParts(XaMessageGroupOrderGuard orderGuard) {
+        this.orderGuard = orderGuard;
     }
 
     /**
@@ -24,14 +24,14 @@ final class EndedXaBranchParts implements Iterable<SessionXaBranchPart> {
         parts.add(ended);
         for (SessionXaBranchPart part : parts) {
             if (part.xid().equals(ended.xid())) {
-                fence.raise(part.xid(), part.ranges());
+                orderGuard.raise(part.xid(), part.ranges());
             }
         }
     }
 
     /** A restarted broker delivers before the parts are replayed, so it does not hold their groups back. */
     void onLinkLost() {
-        parts.forEach(part -> fence.raise(part.xid(), part.ranges()));
+        parts.forEach(part -> orderGuard.raise(part.xid(), part.ranges()));
     }
 
     List<SessionXaBranchPart> of(BranchXid xid) {

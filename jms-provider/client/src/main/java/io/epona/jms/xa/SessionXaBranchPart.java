@@ -33,7 +33,7 @@ final class SessionXaBranchPart {
 
     private boolean isRollbackOnly;
     /** Null until the branch's prepare or one-phase commit is first requested. */
-    private RequestAgeClock completion;
+    private RequestAgeClock ageClock;
 
     SessionXaBranchPart(
             BranchXid xid,
@@ -129,14 +129,14 @@ final class SessionXaBranchPart {
     }
 
     void onCompletionRequested(LongSupplier monotonicNs) {
-        if (completion == null) {
-            completion = new RequestAgeClock(monotonicNs);
+        if (ageClock == null) {
+            ageClock = new RequestAgeClock(monotonicNs);
         }
     }
 
     /** For how long the branch may have been prepared or committed without this session's knowledge. */
     long completionAgeMs() {
-        return completion == null ? 0 : completion.ageMs();
+        return ageClock == null ? 0 : ageClock.ageMs();
     }
 
     boolean consumed(DeliveryLostInOutage delivery) {

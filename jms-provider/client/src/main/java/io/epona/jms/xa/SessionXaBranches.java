@@ -27,12 +27,12 @@ import javax.transaction.xa.XAResource;
  * also ignore interrupts: an interrupted thread typically rolls back, and nobody would retry that rollback.
  */
 public final class SessionXaBranches {
-    private final XaParticipantRegistry shared;
+    private final XaParticipantRegistry participants;
     private final int sessionNumber;
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final Owner owner;
-    private final XaSessionTransport link;
+    private final XaSessionTransport transport;
     private final SessionConsumerSet consumers;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
@@ -71,26 +71,26 @@ public final class SessionXaBranches {
             int sessionNumber,
             EponaUri uri,
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             Owner owner,
-            XaSessionTransport link,
+            XaSessionTransport transport,
             SendFlowControlWindow sends,
             SessionConsumerSet consumers,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
-        this.shared = link.sharedBranches();
+        this.participants = transport.sharedBranches();
         this.sessionNumber = sessionNumber;
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.owner = owner;
-        this.link = link;
+        this.transport = transport;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.ended = new EndedXaBranchParts(consumers.fence());
-        this.work = new UnpreparedXaWork(sessionNumber, uri, writer, monitor, sends, ended);
-        this.ends = new XaEndRequestTracker(uri, writer, monitor, requests);
-        this.requestSender = new XaRequestSender(sessionNumber, monitor, owner, requests, ends);
+        this.ended = new EndedXaBranchParts(consumers.orderGuard());
+        this.work = new UnpreparedXaWork(sessionNumber, uri, writer, lock, sends, ended);
+        this.ends = new XaEndRequestTracker(uri, writer, lock, requests);
+        this.requestSender = new XaRequestSender(sessionNumber, lock, owner, requests, ends);
     }
 
     public UnpreparedXaWork work() {
@@ -118,31 +118,31 @@ public final class SessionXaBranches {
      * @throws jakarta.jms.TransactionRolledBackException if so
      */
     public void checkBranchNotEnded() throws JMSException {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         endedGuard.check();
     }
 
     /** Whether {@link #checkBranchNotEnded} throws. Lock held. */
     public boolean isBranchEndedElsewhere() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return endedGuard.isBlocked();
     }
 
     /** Stops {@link #checkBranchNotEnded} from throwing. */
     public void forgetEndedBranch() {
-        monitor.lock();
+        lock.lock();
         try {
             if (endedGuard.unblock()) {
                 owner.wakeConsumers();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** A message listener of the session has returned. Lock held. */
     public void onListenerReturned() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         endedGuard.onListenerReturned();
     }
 
@@ -154,10 +154,10 @@ public final class SessionXaBranches {
      */
     public void start(BranchXid xid, BranchStart kind, long timeoutMs, boolean inListener)
             throws JMSException, XAException {
-        monitor.lock();
+        lock.lock();
         try {
             checkStart(xid, kind);
-            monitor.await(monitor::isLinked, monitor.responseWait("start branch xid=" + xid));
+            lock.await(lock::isLinked, lock.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
             RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {});
@@ -167,7 +167,7 @@ public final class SessionXaBranches {
             try {
                 requests.await(request, "start branch xid=" + xid);
                 requestSender.takeResponse(request).check();
-                monitor.checkAlive();
+                lock.checkAlive();
                 isGranted = true;
             } finally {
                 if (!request.isComplete()) {
@@ -178,12 +178,12 @@ public final class SessionXaBranches {
                 }
             }
             suspended.remove(xid);
-            shared.add(xid, this);
+            participants.add(xid, this);
             if (endedGuard.onStarted(inListener)) {
                 owner.wakeConsumers();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -192,7 +192,7 @@ public final class SessionXaBranches {
         // Nobody waits for either response, so one completed request serves as both.
         requests.complete(part.startRequest().number(), null);
         part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());
-        if (!monitor.isFailedOrClosed()) {
+        if (!lock.isFailedOrClosed()) {
             writeEnd(part);
         }
     }
@@ -203,7 +203,7 @@ public final class SessionXaBranches {
                     XAException.XAER_PROTO,
                     "session is already associated with an XA branch: xid="
                             + work.current().xid());
-        } else if (kind == BranchStart.JOIN && shared.of(xid).isEmpty()) {
+        } else if (kind == BranchStart.JOIN && participants.of(xid).isEmpty()) {
             // After a broker restart, neither process would notice that the other's part is missing.
             throw XaResponse.failure(
                     XAException.XAER_NOTA,
@@ -219,7 +219,7 @@ public final class SessionXaBranches {
      * early: then the call that completes the branch waits for that.
      */
     public void end(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
-        monitor.lock();
+        lock.lock();
         try {
             boolean isEarly = false;
             SessionXaBranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
@@ -244,7 +244,7 @@ public final class SessionXaBranches {
                 work.setCurrent(null);
                 if (kind != BranchEnd.SUSPEND) {
                     endedGuard.onEnded(xid);
-                    monitor.signalArrival();
+                    lock.signalArrival();
                 }
             }
             writeEnd(part);
@@ -252,14 +252,14 @@ public final class SessionXaBranches {
                 awaitEnd(part);
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     private void writeEnd(SessionXaBranchPart part) {
-        if (monitor.isLinked()) {
+        if (lock.isLinked()) {
             part.setEndLink(writer.writeAwaited(XaRequestEncoder.end(sessionNumber, part)));
-        } else if (monitor.phase() == SessionPhase.REPLAYING) {
+        } else if (lock.phase() == SessionPhase.REPLAYING) {
             work.addEndToReplay(part);
         }
     }
@@ -268,7 +268,7 @@ public final class SessionXaBranches {
         requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
         XaResponse response = requestSender.takeResponse(part.endRequest());
         if (response.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
-            shared.addLostParts(part.xid(), ended.of(part.xid()).size());
+            participants.addLostParts(part.xid(), ended.of(part.xid()).size());
             drop(part.xid());
         } else if (part.end() == BranchEnd.SUSPEND) {
             suspended.add(part.xid());
@@ -282,7 +282,7 @@ public final class SessionXaBranches {
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        return new ClientXaBranchCompleter(this, shared, xid).run(verb);
+        return new ClientXaBranchCompleter(this, participants, xid).run(verb);
     }
 
     /**
@@ -293,27 +293,27 @@ public final class SessionXaBranches {
      * @return the number of parts, 0 if the session has failed
      */
     int awaitParts(BranchXid xid, ClientFrameWriter requester) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             List<SessionXaBranchPart> parts = ended.of(xid);
             if (!parts.isEmpty()) {
-                monitor.awaitUninterruptibly(
-                        () -> monitor.isLinked() && ends.haveReachedBroker(parts, requester) || monitor.hasFailed(),
-                        monitor.responseWait("resume branch xid=" + xid));
+                lock.awaitUninterruptibly(
+                        () -> lock.isLinked() && ends.haveReachedBroker(parts, requester) || lock.hasFailed(),
+                        lock.responseWait("resume branch xid=" + xid));
             }
-            return monitor.hasFailed() ? 0 : parts.size();
+            return lock.hasFailed() ? 0 : parts.size();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Called before a request that may prepare or commit the branch is sent. */
     void onCompletionRequested(BranchXid xid) {
-        monitor.lock();
+        lock.lock();
         try {
-            ended.of(xid).forEach(part -> part.onCompletionRequested(monitor::nowNs));
+            ended.of(xid).forEach(part -> part.onCompletionRequested(lock::nowNs));
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -327,28 +327,28 @@ public final class SessionXaBranches {
      * @return whether the session is replaying, so that the work may still reach the broker later
      */
     boolean dropForRollback(BranchXid xid) throws XAException {
-        monitor.lock();
+        lock.lock();
         try {
             if (work.current() != null && work.current().xid().equals(xid)) {
                 throw XaResponse.failure(
                         XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
             }
             drop(xid);
-            return monitor.phase() == SessionPhase.REPLAYING;
+            return lock.phase() == SessionPhase.REPLAYING;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Deregisters a failed session, whose unprepared work can no longer be replayed. Lock held. */
     public void abandon() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         List<BranchXid> parts = new ArrayList<>();
         ended.forEach(part -> parts.add(part.xid()));
         if (work.current() != null) {
             parts.add(work.current().xid());
         }
-        shared.remove(this, parts);
+        participants.remove(this, parts);
     }
 
     /** See {@link Owner#onBranchCompleted}. */
@@ -366,33 +366,33 @@ public final class SessionXaBranches {
 
     /** Whether the connection has failed permanently. */
     public boolean hasFailed() {
-        monitor.lock();
+        lock.lock();
         try {
-            return monitor.hasFailed();
+            return lock.hasFailed();
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Called when the branch is prepared or completed. */
     void settle(BranchXid xid, boolean isCommitted) {
-        monitor.lock();
+        lock.lock();
         try {
             drop(xid);
             if (isCommitted) {
-                consumers.fence().onCommitted(xid);
+                consumers.orderGuard().onCommitted(xid);
             }
             if (isCommitted && endedGuard.onCommitted(xid)) {
                 owner.wakeConsumers();
             }
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     /** Forgets the branch's parts, which need no replay any more. Lock held. */
     private void drop(BranchXid xid) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         suspended.remove(xid);
         work.drop(xid);
         owner.forgetSettled();
@@ -405,6 +405,6 @@ public final class SessionXaBranches {
 
     /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     public long queryDefaultTimeoutMs() throws JMSException, XAException {
-        return link.queryBranchTimeoutMs();
+        return transport.queryBranchTimeoutMs();
     }
 }

@@ -16,10 +16,10 @@ import io.epona.protocol.UriOption;
  * so that it can be replayed after a reconnect. Guarded by the session lock.
  */
 public final class UnpreparedXaWork {
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SendFlowControlWindow sends;
     private final EndedXaBranchParts ended;
-    private final XaBranchResender replay;
+    private final XaBranchResender resender;
     /** The most message bytes per part that are kept for replay. */
     private final long replayLimit;
 
@@ -30,13 +30,13 @@ public final class UnpreparedXaWork {
             int sessionNumber,
             EponaUri uri,
             ClientFrameWriter writer,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SendFlowControlWindow sends,
             EndedXaBranchParts ended) {
-        this.monitor = monitor;
+        this.lock = lock;
         this.sends = sends;
         this.ended = ended;
-        this.replay = new XaBranchResender(sessionNumber, writer, sends);
+        this.resender = new XaBranchResender(sessionNumber, writer, sends);
         this.replayLimit = uri.option(UriOption.TRANSACTION_REPLAY_BYTES);
     }
 
@@ -51,7 +51,7 @@ public final class UnpreparedXaWork {
 
     /** Whether the session is associated with a branch. Lock held. */
     public boolean isActive() {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         return current != null && current.startRequest().isComplete();
     }
 
@@ -65,7 +65,7 @@ public final class UnpreparedXaWork {
      * checked that there is credit or buffer space.
      */
     public void send(EncodedMessageSlice message) {
-        assert monitor.isHeld();
+        assert lock.isHeld();
         boolean isKept = current.canKeep(message.length(), replayLimit);
         current.countSend(message.length());
         if (isKept) {
@@ -74,16 +74,16 @@ public final class UnpreparedXaWork {
             current.sends().forEach(arena::release);
             current.sends().clear();
         }
-        if (monitor.isLinked()) {
+        if (lock.isLinked()) {
             sends.writeTransacted(message, current.sendCount());
-        } else if (monitor.phase() == SessionPhase.REPLAYING) {
-            replay.addLastSend(current);
+        } else if (lock.phase() == SessionPhase.REPLAYING) {
+            resender.addLastSend(current);
         }
     }
 
     /** Schedules the end of a part behind the replay that is in progress. */
     void addEndToReplay(SessionXaBranchPart part) {
-        replay.addEnd(part);
+        resender.addEnd(part);
     }
 
     /** See {@link ResendBufferArena#trim}. */
@@ -121,15 +121,15 @@ public final class UnpreparedXaWork {
     }
 
     public void prepareReplay() {
-        replay.clear();
-        ended.forEach(replay::add);
+        resender.clear();
+        ended.forEach(resender::add);
         if (current != null) {
-            replay.add(current);
+            resender.add(current);
         }
     }
 
     /** Resends as much as the credit allows; returns whether the replay is complete. */
     public boolean replay() {
-        return replay.proceed();
+        return resender.proceed();
     }
 }

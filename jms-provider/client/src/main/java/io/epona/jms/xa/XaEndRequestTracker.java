@@ -16,23 +16,23 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class XaEndRequestTracker {
     private final ClientFrameWriter writer;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final RequestsAwaitingResponse requests;
     private final boolean areEarly;
     /** The request numbers of unanswered early ends. */
     private final Set<Integer> open = ConcurrentHashMap.newKeySet();
 
     XaEndRequestTracker(
-            EponaUri uri, ClientFrameWriter writer, ClientSessionLock monitor, RequestsAwaitingResponse requests) {
+            EponaUri uri, ClientFrameWriter writer, ClientSessionLock lock, RequestsAwaitingResponse requests) {
         this.writer = writer;
-        this.monitor = monitor;
+        this.lock = lock;
         this.requests = requests;
         this.areEarly = uri.option(UriOption.EARLY_BRANCH_ENDS) == 1;
     }
 
     /** Whether an end of this kind need not wait for its response. */
     boolean isEarly(BranchEnd kind) {
-        return areEarly && kind == BranchEnd.SUCCESS && !monitor.isFailedOrClosed();
+        return areEarly && kind == BranchEnd.SUCCESS && !lock.isFailedOrClosed();
     }
 
     /** Registers an end request; the caller writes its frame. */

@@ -13,7 +13,7 @@ import javax.transaction.xa.XAException;
 /** Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any thread. */
 public final class XaRequestSender {
     private final int sessionNumber;
-    private final ClientSessionLock monitor;
+    private final ClientSessionLock lock;
     private final SessionXaBranches.Owner owner;
     private final RequestsAwaitingResponse requests;
     private final XaEndRequestTracker ends;
@@ -22,12 +22,12 @@ public final class XaRequestSender {
 
     XaRequestSender(
             int sessionNumber,
-            ClientSessionLock monitor,
+            ClientSessionLock lock,
             SessionXaBranches.Owner owner,
             RequestsAwaitingResponse requests,
             XaEndRequestTracker ends) {
         this.sessionNumber = sessionNumber;
-        this.monitor = monitor;
+        this.lock = lock;
         this.owner = owner;
         this.requests = requests;
         this.ends = ends;
@@ -35,7 +35,7 @@ public final class XaRequestSender {
 
     /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
     XaResponse request(BranchVerb verb, BranchXid xid, int parts) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             owner.checkNotEnded();
             RequestsAwaitingResponse.Request request =
@@ -43,12 +43,12 @@ public final class XaRequestSender {
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     List<XaBranchInfo> list(boolean isAll) throws JMSException {
-        monitor.lock();
+        lock.lock();
         try {
             owner.checkNotEnded();
             RequestsAwaitingResponse.Request request =
@@ -57,7 +57,7 @@ public final class XaRequestSender {
             List<XaBranchInfo> listing = listings.remove(request.number());
             return listing == null ? List.of() : listing;
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
@@ -70,24 +70,24 @@ public final class XaRequestSender {
     // Called by the event loop; these methods take the lock
 
     public void onResponse(int request, int code, String text) {
-        monitor.lock();
+        lock.lock();
         try {
             if (requests.isPending(request) && !ends.isOpen(request)) {
                 responses.put(request, new XaResponse(code, text));
             }
             requests.complete(request, null);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 
     public void onListed(int request, List<XaBranchInfo> branches) {
-        monitor.lock();
+        lock.lock();
         try {
             listings.put(request, branches);
             requests.complete(request, null);
         } finally {
-            monitor.unlock();
+            lock.unlock();
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BrokerAddressRotationTest {
-    private final BrokerAddressRotation targets = new BrokerAddressRotation(List.of(new Host("nodes", 1)));
+    private final BrokerAddressRotation addresses = new BrokerAddressRotation(List.of(new Host("nodes", 1)));
 
     private static List<InetSocketAddress> addresses(String... literals) {
         return Arrays.stream(literals)
@@ -21,15 +21,15 @@ class BrokerAddressRotationTest {
     }
 
     private void startRound(String... resolved) {
-        targets.startRound();
-        targets.nextHost();
-        targets.onResolved(addresses(resolved));
+        addresses.startRound();
+        addresses.nextHost();
+        addresses.onResolved(addresses(resolved));
     }
 
     private List<InetSocketAddress> rest() {
         List<InetSocketAddress> tried = new ArrayList<>();
-        while (!targets.isRoundOver()) {
-            tried.add(targets.nextAddress());
+        while (!addresses.isRoundOver()) {
+            tried.add(addresses.nextAddress());
         }
         return tried;
     }
@@ -37,23 +37,23 @@ class BrokerAddressRotationTest {
     @Test
     void shouldTryTheLostAddressLastWhateverOrderTheNameHasNow() {
         startRound("127.0.0.1", "127.0.0.2", "127.0.0.3");
-        targets.nextAddress();
-        assertEquals("nodes/127.0.0.1:1", targets.describe());
+        addresses.nextAddress();
+        assertEquals("nodes/127.0.0.1:1", addresses.describe());
 
         startRound("127.0.0.3", "127.0.0.1", "127.0.0.2");
 
         assertEquals(addresses("127.0.0.2", "127.0.0.3", "127.0.0.1"), rest());
-        assertTrue(targets.areSeveral());
+        assertTrue(addresses.areSeveral());
     }
 
     @Test
     void shouldTreatADualStackNameAsOneNode() {
         startRound("127.0.0.1", "::1");
-        targets.nextAddress();
+        addresses.nextAddress();
 
         startRound("127.0.0.1", "::1");
 
         assertEquals(addresses("127.0.0.1", "::1"), rest());
-        assertFalse(targets.areSeveral());
+        assertFalse(addresses.areSeveral());
     }
 }

@@ -141,7 +141,7 @@ class UnconfirmedSendLogTest {
         for (int i = 0; i < 100; i++) {
             UnconfirmedSendOrCommit.Message sent = log.addSend(bytes(i + text));
             log.addSend(bytes("z".repeat(70_000)));
-            EncodedMessageSlice kept = sent.piece().bytes();
+            EncodedMessageSlice kept = sent.copy().bytes();
             String copy = new String(kept.array(), kept.offset(), kept.length(), StandardCharsets.UTF_8);
             assertEquals(i + text, copy);
             if (i % 7 == 0) {

@@ -13,14 +13,14 @@ import java.util.Locale;
 public final class ApplicationServerDemo implements Closeable {
     private final ApplicationServerDemoSettings settings;
     private final PrintWriter out;
-    private final DemoOrderProcessingScenario shop;
+    private final DemoOrderProcessingScenario scenario;
     private final long startNs = System.nanoTime();
 
     /** @throws IOException if there is no room for a temporary directory, or no free port */
     public ApplicationServerDemo(ApplicationServerDemoSettings settings, PrintWriter out) throws IOException {
         this.settings = settings;
         this.out = out;
-        shop = new DemoOrderProcessingScenario(settings);
+        scenario = new DemoOrderProcessingScenario(settings);
     }
 
     private void event(String text, Object... values) {
@@ -39,32 +39,32 @@ public final class ApplicationServerDemo implements Closeable {
      * @throws IOException if broker or server cannot be started
      */
     public boolean run() throws IOException, InterruptedException {
-        shop.startBroker();
-        event("broker ready at %s", shop.uri());
-        shop.prepare();
+        scenario.startBroker();
+        event("broker ready at %s", scenario.uri());
+        scenario.prepare();
         event("server configured by %s", settings.configuration().getFileName());
-        shop.send();
+        scenario.send();
         event("%,d orders sent", settings.orders());
-        shop.startServer();
+        scenario.startServer();
         event("server started, with adapter and application");
-        shop.receive(settings.orders() / 3);
-        shop.killServer();
-        event("server killed with SIGKILL: answers=%,d branches in doubt=%d", shop.answered(), shop.inDoubt());
-        shop.startServer();
+        scenario.receive(settings.orders() / 3);
+        scenario.killServer();
+        event("server killed with SIGKILL: answers=%,d branches in doubt=%d", scenario.answered(), scenario.inDoubt());
+        scenario.startServer();
         event("server started again");
-        shop.finish();
-        event("%,d orders answered, branches in doubt=%d", shop.answered(), shop.inDoubt());
-        return shop.report(out);
+        scenario.finish();
+        event("%,d orders answered, branches in doubt=%d", scenario.answered(), scenario.inDoubt());
+        return scenario.report(out);
     }
 
     /** How many warnings and errors the server has written into its log. */
     public long warningCount() throws IOException {
-        return shop.warningCount();
+        return scenario.warningCount();
     }
 
     /** Ends server and broker and removes their directory. */
     @Override
     public void close() throws IOException {
-        shop.close();
+        scenario.close();
     }
 }

@@ -51,13 +51,13 @@ public final class ReloadingSslContext extends SSLContext {
      *
      * @throws TlsException if a file is missing or cannot be used
      */
-    public ReloadingSslContext(ServerTls settings) throws TlsException {
-        this(settings, (former, read) -> {});
+    public ReloadingSslContext(ServerTls tls) throws TlsException {
+        this(tls, (former, read) -> {});
     }
 
     /** With a check in addition to those of every server. */
-    public ReloadingSslContext(ServerTls settings, Check check) throws TlsException {
-        this(new Current(settings, check));
+    public ReloadingSslContext(ServerTls tls, Check check) throws TlsException {
+        this(new Current(tls, check));
     }
 
     private ReloadingSslContext(Current current) {
@@ -84,7 +84,7 @@ public final class ReloadingSslContext extends SSLContext {
         /** Rejected files are read again, since a certificate may only have been issued by a clock that is ahead. */
         private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
-        private final ServerTls settings;
+        private final ServerTls tls;
         private final Check check;
         private List<Object> seen;
         private long readNs;
@@ -92,19 +92,19 @@ public final class ReloadingSslContext extends SSLContext {
         private volatile Content content;
         private volatile String error = "";
 
-        Current(ServerTls settings, Check check) throws TlsException {
-            settings.requireComplete();
-            this.settings = settings;
+        Current(ServerTls tls, Check check) throws TlsException {
+            tls.requireComplete();
+            this.tls = tls;
             this.check = check;
-            seen = settings.files().state();
+            seen = tls.files().state();
             read();
         }
 
         /** Reads each file once, so that what is checked is what comes into force. */
         private void read() throws TlsException {
-            TlsFiles files = settings.files();
+            TlsFiles files = tls.files();
             ExplainingCertificateVerifier trust =
-                    settings.clients() == ClientCertificates.NONE ? null : ExplainingCertificateVerifier.read(files);
+                    tls.clients() == ClientCertificates.NONE ? null : ExplainingCertificateVerifier.read(files);
             TlsKeyMaterial keys = TlsKeyMaterial.read(files);
             Content read = new Content(keys.chain(), trust);
             try {
@@ -120,7 +120,7 @@ public final class ReloadingSslContext extends SSLContext {
         }
 
         synchronized SSLContext context() {
-            List<Object> now = settings.files().state();
+            List<Object> now = tls.files().state();
             if (!now.equals(seen) || !error.isEmpty() && System.nanoTime() - readNs >= RETRY_NS) {
                 // Record the state first, so that a file that changes during the read is reloaded again.
                 seen = now;
@@ -135,7 +135,7 @@ public final class ReloadingSslContext extends SSLContext {
                 read();
                 error = "";
                 LOGGER.info(
-                        "TLS certificate reloaded: file={}", settings.files().certificate());
+                        "TLS certificate reloaded: file={}", tls.files().certificate());
             } catch (TlsException e) {
                 if (!e.getMessage().equals(error)) {
                     LOGGER.warn("TLS reload failed, keeping the previous files: {}", e.getMessage());
@@ -147,10 +147,10 @@ public final class ReloadingSslContext extends SSLContext {
         private SSLParameters with(SSLParameters parameters) {
             parameters.setProtocols(ClientTls.VERSIONS);
             // Each of these setters resets the other.
-            if (settings.clients() == ClientCertificates.REQUIRED) {
+            if (tls.clients() == ClientCertificates.REQUIRED) {
                 parameters.setNeedClientAuth(true);
             } else {
-                parameters.setWantClientAuth(settings.clients() == ClientCertificates.OPTIONAL);
+                parameters.setWantClientAuth(tls.clients() == ClientCertificates.OPTIONAL);
             }
             return parameters;
         }

@@ -94,7 +94,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         }
         if (budgets != null) {
             budgets.outbound().add(backlog);
-            budgets.sockets().onAccepted(this);
+            budgets.descriptors().onAccepted(this);
         }
         super.channelActive(context);
     }
@@ -111,13 +111,13 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
     void allowSharing() {
         isShareable = true;
         if (budgets != null) {
-            budgets.sockets().onEstablished(this);
+            budgets.descriptors().onEstablished(this);
         }
     }
 
     /** See {@link FrameLink#isWithinSocketBudget}. */
     boolean isWithinBudget(boolean isAdministrator) {
-        return budgets == null || budgets.sockets().admits(this, isAdministrator);
+        return budgets == null || budgets.descriptors().admits(this, isAdministrator);
     }
 
     /** See {@link FrameLink#stopSharing}. */
@@ -379,7 +379,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         links.values().forEach(receiver::remove);
         if (budgets != null) {
             budgets.outbound().remove(backlog);
-            budgets.sockets().onClosed(this);
+            budgets.descriptors().onClosed(this);
         }
         isEnding = true;
         List<MultiplexedTcpLink> last = List.copyOf(links.values());

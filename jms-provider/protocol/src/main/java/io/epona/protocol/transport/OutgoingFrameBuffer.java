@@ -25,7 +25,7 @@ public final class OutgoingFrameBuffer {
     private static final int CHUNK_LENGTH = 64 * 1024;
 
     /** Null to use Netty's pool. */
-    private final FrameBufferPool memory;
+    private final FrameBufferPool pool;
 
     /** Null for none. */
     private final OutboundFrameMemoryBudget budget;
@@ -45,13 +45,13 @@ public final class OutgoingFrameBuffer {
         this(null, null);
     }
 
-    /** @param memory for a buffer that any thread may fill */
-    public OutgoingFrameBuffer(FrameBufferPool memory) {
-        this(memory, null);
+    /** @param pool for a buffer that any thread may fill */
+    public OutgoingFrameBuffer(FrameBufferPool pool) {
+        this(pool, null);
     }
 
-    private OutgoingFrameBuffer(FrameBufferPool memory, OutboundFrameMemoryBudget budget) {
-        this.memory = memory;
+    private OutgoingFrameBuffer(FrameBufferPool pool, OutboundFrameMemoryBudget budget) {
+        this.pool = pool;
         this.budget = budget;
     }
 
@@ -64,8 +64,8 @@ public final class OutgoingFrameBuffer {
         if (budget != null) {
             budget.charge(chunkLength);
         }
-        if (memory != null && chunkLength <= FrameBufferPool.MAX_LENGTH) {
-            return memory.take(chunkLength);
+        if (pool != null && chunkLength <= FrameBufferPool.MAX_LENGTH) {
+            return pool.take(chunkLength);
         }
         boolean isBare = NettyThreadLocalCleaner.areNone();
         try {

@@ -7,10 +7,10 @@ import io.epona.shaded.io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /** Makes a loop's sockets read into its {@link FrameBufferPool}, because the reading thread may be the application's. */
 final class PooledReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
-    private final FrameBufferPool memory;
+    private final FrameBufferPool pool;
 
-    PooledReceiveAllocator(FrameBufferPool memory) {
-        this.memory = memory;
+    PooledReceiveAllocator(FrameBufferPool pool) {
+        this.pool = pool;
     }
 
     @Override
@@ -23,7 +23,7 @@ final class PooledReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocato
 
             @Override
             public ByteBuf allocate(ByteBufAllocator allocator) {
-                return memory.take(FrameBufferPool.MAX_LENGTH);
+                return pool.take(FrameBufferPool.MAX_LENGTH);
             }
         };
     }

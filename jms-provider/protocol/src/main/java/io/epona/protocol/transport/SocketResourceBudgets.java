@@ -13,7 +13,7 @@ public final class SocketResourceBudgets {
     /** While others wait for its memory, a socket that makes no progress for this long is closed. */
     public static final long STALL_TIMEOUT_MS = 5_000;
 
-    private final FileDescriptorBudget sockets;
+    private final FileDescriptorBudget descriptors;
     private final InboundFrameMemoryBudget inbound;
     private final OutboundFrameMemoryBudget outbound;
 
@@ -22,7 +22,7 @@ public final class SocketResourceBudgets {
      * @param bufferLimit bytes for partly received frames, and as many again for unsent ones
      */
     public SocketResourceBudgets(EventLoop loop, int socketLimit, long bufferLimit, long stallTimeoutMs) {
-        sockets = new FileDescriptorBudget(socketLimit);
+        descriptors = new FileDescriptorBudget(socketLimit);
         inbound = new InboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
         outbound = new OutboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
     }
@@ -32,8 +32,8 @@ public final class SocketResourceBudgets {
         return PlatformDependent.maxDirectMemory();
     }
 
-    FileDescriptorBudget sockets() {
-        return sockets;
+    FileDescriptorBudget descriptors() {
+        return descriptors;
     }
 
     InboundFrameMemoryBudget inbound() {
@@ -46,12 +46,12 @@ public final class SocketResourceBudgets {
 
     /** How many sockets have completed the handshake. */
     public int socketCount() {
-        return sockets.establishedCount();
+        return descriptors.establishedCount();
     }
 
     /** How many sockets may complete it, without the reserve for administrators. */
     public int socketLimit() {
-        return sockets.establishedLimit(false);
+        return descriptors.establishedLimit(false);
     }
 
     /** Bytes that partly received and unsent frames hold now. */

@@ -17,18 +17,18 @@ import org.slf4j.LoggerFactory;
 final class RemoteBackupSource implements BackupSource, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(RemoteBackupSource.class);
 
-    private final ResumableConnection link;
+    private final ResumableConnection connection;
     private final BackupRequestSender requests;
 
     RemoteBackupSource(BrokerUriAndCredentials broker) throws JMSException {
-        link = ResumableConnection.connect(broker, failure -> {
+        connection = ResumableConnection.connect(broker, failure -> {
             // The next request reports the failure.
         });
         try {
-            link.handshake("");
-            requests = new BackupRequestSender(link);
+            connection.handshake("");
+            requests = new BackupRequestSender(connection);
         } catch (JMSException e) {
-            link.close();
+            connection.close();
             throw e;
         }
     }
@@ -73,6 +73,6 @@ final class RemoteBackupSource implements BackupSource, AutoCloseable {
 
     @Override
     public void close() {
-        link.close();
+        connection.close();
     }
 }

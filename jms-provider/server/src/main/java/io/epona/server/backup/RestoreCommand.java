@@ -48,7 +48,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException {

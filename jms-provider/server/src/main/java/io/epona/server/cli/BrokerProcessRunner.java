@@ -80,7 +80,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             PrintWriter out,
             PrintWriter err)
             throws CommandFailedException, InterruptedException {
-        http.ifPresent(port -> builder.vmName(port.vmName()));
+        http.ifPresent(httpServer -> builder.vmName(httpServer.vmName()));
         return configuration.has(ConfigKey.CLUSTER_MEMBERS)
                 ? runNode(builder, http, signals, out, err)
                 : runStandalone(builder, http, signals, out, err);
@@ -99,7 +99,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new CommandFailedException(CliExitCode.START_REFUSED, e.getMessage(), e);
         }
-        http.ifPresent(port -> port.onStarted(node));
+        http.ifPresent(httpServer -> httpServer.onStarted(node));
         BrokerShutdown stop = new BrokerShutdown(closing(http, node::close), node::failure, out, err);
         signals.attach(stop, () -> reload(node.serving()));
         if (isUntilStdinEnds) {
@@ -145,7 +145,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
     }
 
     private static void announceReady(EponaBroker broker, Optional<ManagementHttpServer> http, PrintWriter out) {
-        http.ifPresent(port -> port.onStarted(broker));
+        http.ifPresent(httpServer -> httpServer.onStarted(broker));
         String monitoring = http.map(ManagementHttpServer::probeUrl)
                         .map(url -> ", probes at " + url)
                         .orElse("")

@@ -75,12 +75,12 @@ final class FailoverDemoCommand implements Callable<Integer> {
     private boolean isKept;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         // The outage is deliberate, so suppress the client's warnings about it.
-        log.apply(LogLevel.ERROR);
+        logging.apply(LogLevel.ERROR);
         requireRange("--duration", durationSeconds, 2, 3_600);
         requireRange("--rate", rate, 0, 1_000_000);
         requireRange("--size", size, 0, MAX_SIZE);

@@ -136,7 +136,7 @@ final class RunBrokerCommand implements Callable<Integer> {
     private boolean isUntilStdinEnds;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     private static final class SizeConverter implements ITypeConverter<Long> {
         @Override
@@ -162,7 +162,7 @@ final class RunBrokerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, InterruptedException {
-        log.apply(defaultLogLevel());
+        logging.apply(defaultLogLevel());
         ServerConfiguration configuration = configuration();
         PrintWriter out = spec.commandLine().getOut();
         if (isPrintConfig) {

@@ -37,7 +37,7 @@ final class ClusterDetachCommand implements Callable<Integer> {
     private Path data;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException {

@@ -44,13 +44,13 @@ public final class ClusterNodeConfigurer {
     /**
      * Starts a node, which serves clients whenever it is the leader.
      *
-     * @param settings the builder of its broker, created from the same configuration
+     * @param builder the builder of its broker, created from the same configuration
      * @param onServing called with the broker each time the node starts serving
      * @throws IllegalArgumentException if the cluster settings are invalid
      * @throws IllegalStateException if this JVM cannot run a node
      */
     public static BrokerNode start(
-            ServerConfiguration configuration, BrokerBuilder settings, Consumer<EponaBroker> onServing) {
+            ServerConfiguration configuration, BrokerBuilder builder, Consumer<EponaBroker> onServing) {
         if (!configuration.has(ConfigKey.CLUSTER_NODE)) {
             throw new IllegalArgumentException("node number is missing, set cluster.node or --cluster-node: members="
                     + configuration.text(ConfigKey.CLUSTER_MEMBERS));
@@ -73,8 +73,8 @@ public final class ClusterNodeConfigurer {
                 .file()
                 .filter(Files::isRegularFile)
                 .map(ConfigFileCheck::new)
-                .ifPresent(settings::reloadCheck);
-        return BrokerNode.start(settings.reloadCheck(agreement::reloadError), agreement, onServing);
+                .ifPresent(builder::reloadCheck);
+        return BrokerNode.start(builder.reloadCheck(agreement::reloadError), agreement, onServing);
     }
 
     /**

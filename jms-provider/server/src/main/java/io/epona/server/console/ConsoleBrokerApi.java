@@ -16,19 +16,19 @@ import java.util.Map;
 /** The API handlers for the broker's status, connections and consumers. */
 final class ConsoleBrokerApi {
     HttpHandlerResponse overview(HttpHandlerRequest request) throws HttpException, JMSException {
-        return overview(BrokerStatusSnapshot.of(request.login().admin()));
+        return overview(BrokerStatusSnapshot.of(request.connection().admin()));
     }
 
-    static HttpHandlerResponse overview(BrokerStatusSnapshot view) {
+    static HttpHandlerResponse overview(BrokerStatusSnapshot status) {
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("version", BuildVersion.text());
-        overview.put("status", view.status());
+        overview.put("status", status.status());
         overview.put("process", processUsage());
-        overview.put("destinations", view.destinations().size());
-        overview.put("messages", view.sum("messages"));
+        overview.put("destinations", status.destinations().size());
+        overview.put("messages", status.sum("messages"));
         overview.put(
                 "findings",
-                HealthFinding.in(view).stream().map(HealthFinding::fields).toList());
+                HealthFinding.in(status).stream().map(HealthFinding::fields).toList());
         return HttpHandlerResponse.json(overview);
     }
 
@@ -48,7 +48,7 @@ final class ConsoleBrokerApi {
     /** Responds with one connection, and its consumers as rows. */
     HttpHandlerResponse connection(HttpHandlerRequest request) throws HttpException, JMSException {
         String id = request.require("connection");
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         Map<String, Object> connection = BrokerStatusSnapshot.rows(admin, "connection", id).stream()
                 .findFirst()
                 .orElseThrow(() -> new HttpException(HttpException.NOT_FOUND, "no such connection: connection=" + id));
@@ -63,13 +63,13 @@ final class ConsoleBrokerApi {
     }
 
     HttpHandlerResponse reload(HttpHandlerRequest request) throws HttpException, JMSException {
-        request.login().admin().reload();
+        request.connection().admin().reload();
         return HttpHandlerResponse.json(Map.of("reloaded", true));
     }
 
     HttpHandlerResponse close(HttpHandlerRequest request) throws HttpException, JMSException {
         String connection = request.require("connection");
-        request.login().admin().closeConnection(connection);
+        request.connection().admin().closeConnection(connection);
         return HttpHandlerResponse.json(Map.of("closed", connection));
     }
 }

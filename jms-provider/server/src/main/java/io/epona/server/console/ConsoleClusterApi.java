@@ -20,7 +20,7 @@ final class ConsoleClusterApi {
 
     /** Responds once another node is the leader. */
     HttpHandlerResponse stepDown(HttpHandlerRequest request) throws HttpException, JMSException {
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         ClusterView.Member former = request.cluster().self();
         try {
             admin.stepDown(former.term());

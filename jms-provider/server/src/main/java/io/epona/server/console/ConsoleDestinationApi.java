@@ -29,10 +29,10 @@ final class ConsoleDestinationApi {
             Collections.synchronizedMap(new WeakHashMap<>());
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
-        HttpUserBrokerConnection login = request.login();
+        HttpUserBrokerConnection connection = request.connection();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
-        List<Row> found = new ArrayList<>(traffic.computeIfAbsent(login, key -> new DestinationRateTracker())
-                .read(login.admin()));
+        List<Row> found = new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
+                .read(connection.admin()));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));
@@ -70,14 +70,14 @@ final class ConsoleDestinationApi {
 
     HttpHandlerResponse create(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = destination(request);
-        destination.create(request.login().admin());
+        destination.create(request.connection().admin());
         return HttpHandlerResponse.json(Map.of("created", destination.uri()));
     }
 
     HttpHandlerResponse delete(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = destination(request);
         boolean isForced = request.flag("force");
-        return HttpHandlerResponse.json(destination.delete(request.login().admin(), isForced));
+        return HttpHandlerResponse.json(destination.delete(request.connection().admin(), isForced));
     }
 
     HttpHandlerResponse pause(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -89,13 +89,13 @@ final class ConsoleDestinationApi {
                 .orElseThrow(() -> new HttpException(
                         HttpException.BAD_REQUEST, "who must be senders, receivers or both: who=" + label));
         String reason = request.text("reason", "");
-        destination.pause(request.login().admin(), who, reason);
+        destination.pause(request.connection().admin(), who, reason);
         return HttpHandlerResponse.json(Map.of("paused", destination.uri()));
     }
 
     HttpHandlerResponse resume(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = destination(request);
-        destination.resume(request.login().admin());
+        destination.resume(request.connection().admin());
         return HttpHandlerResponse.json(Map.of("resumed", destination.uri()));
     }
 
@@ -111,7 +111,7 @@ final class ConsoleDestinationApi {
     static HttpHandlerResponse change(
             HttpHandlerRequest request, AdminDestination destination, Map<String, String> change)
             throws HttpException, JMSException {
-        destination.setProperties(request.login().admin(), false, change);
+        destination.setProperties(request.connection().admin(), false, change);
         return HttpHandlerResponse.json(Map.of("changed", destination.uri()));
     }
 

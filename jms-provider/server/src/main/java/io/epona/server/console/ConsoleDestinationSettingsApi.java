@@ -18,7 +18,7 @@ record ConsoleDestinationSettingsApi(ServerConfiguration configuration) {
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = ConsoleDestinationApi.destination(request);
-        DestinationInfo info = destination.find(request.login().admin());
+        DestinationInfo info = destination.find(request.connection().admin());
         if (info == null) {
             throw new HttpException(HttpException.NOT_FOUND, "no such destination: destination=" + destination.uri());
         }

@@ -44,11 +44,11 @@ final class ConsoleMessageApi {
         String queue = request.require("queue");
         MessagePage page = page(request);
         String selector = selector(request);
-        HttpUserBrokerConnection login = request.login();
+        HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
         // Fails if the queue does not exist, which a browser would create.
-        login.admin().forEachRow("browsableQueue", queue, row -> {});
+        httpUserBrokerConnection.admin().forEachRow("browsableQueue", queue, row -> {});
         return HttpHandlerResponse.rows(rows -> {
-            try (Connection connection = login.connect();
+            try (Connection connection = httpUserBrokerConnection.connect();
                     Session session = connection.createSession();
                     QueueBrowser browser =
                             session.createBrowser(session.createQueue(queue), selector.isEmpty() ? null : selector)) {
@@ -61,7 +61,7 @@ final class ConsoleMessageApi {
     HttpHandlerResponse listOfSubscription(HttpHandlerRequest request) throws HttpException, JMSException {
         String name = request.require("subscription");
         MessagePage page = page(request);
-        Enumeration<Message> messages = request.login()
+        Enumeration<Message> messages = request.connection()
                 .admin()
                 .durableSubscriptions()
                 .browse(request.text("clientId", ""), name, selector(request));
@@ -134,24 +134,24 @@ final class ConsoleMessageApi {
 
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = request.require("queue");
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     HttpHandlerResponse move(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = request.require("queue");
         String target = request.require("target");
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         return handled("moved", admin.move(queue, target, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     HttpHandlerResponse sendBack(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = request.require("queue");
-        HttpUserBrokerConnection login = request.login();
-        try (Connection connection = login.connect()) {
+        HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
+        try (Connection connection = httpUserBrokerConnection.connect()) {
             connection.start();
             return handled(
-                    "returned", new DeadLetterRedrive(login.admin(), connection).run(queue, selectorOfChange(request)));
+                    "returned", new DeadLetterRedrive(httpUserBrokerConnection.admin(), connection).run(queue, selectorOfChange(request)));
         }
     }
 
@@ -172,7 +172,7 @@ final class ConsoleMessageApi {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }
         return HttpHandlerResponse.json(
-                Map.of("replayed", request.login().admin().replay(replay, count -> {})));
+                Map.of("replayed", request.connection().admin().replay(replay, count -> {})));
     }
 
     static HttpHandlerResponse handled(String verb, MessagesHandled handled) {

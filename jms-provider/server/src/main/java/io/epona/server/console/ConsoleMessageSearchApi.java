@@ -28,7 +28,7 @@ final class ConsoleMessageSearchApi {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }
         int limit = request.number("limit", DEFAULT_ROWS, MAX_ROWS);
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         return HttpHandlerResponse.rows(rows -> {
             long[] found = {0};
             admin.forEachRow(HistorySearchArgument.REPORT, about, row -> {
@@ -44,6 +44,6 @@ final class ConsoleMessageSearchApi {
     }
 
     HttpHandlerResponse trace(HttpHandlerRequest request) throws HttpException {
-        return HttpHandlerResponse.report(request.login(), "messageTrace", request.require("id"));
+        return HttpHandlerResponse.report(request.connection(), "messageTrace", request.require("id"));
     }
 }

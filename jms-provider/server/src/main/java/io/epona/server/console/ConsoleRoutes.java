@@ -44,12 +44,12 @@ public final class ConsoleRoutes {
 
     /** Responds with all rows of one of the broker's reports. */
     private static HttpRequestHandler report(String name) {
-        return request -> HttpHandlerResponse.report(request.login(), name, "");
+        return request -> HttpHandlerResponse.report(request.connection(), name, "");
     }
 
     /** Like {@link #report}, for a report that the parameter {@code destination} may restrict. */
     private static HttpRequestHandler reportByDestination(String name) {
-        return request -> HttpHandlerResponse.report(request.login(), name, request.text("destination", ""));
+        return request -> HttpHandlerResponse.report(request.connection(), name, request.text("destination", ""));
     }
 
     private static HttpRoute sendRoute() {

@@ -20,7 +20,7 @@ import java.util.Map;
 final class ConsoleSchedulingApi {
     HttpHandlerResponse delayed(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = "queue://" + request.require("queue");
-        return HttpHandlerResponse.report(request.login(), "delayedMessages", queue);
+        return HttpHandlerResponse.report(request.connection(), "delayedMessages", queue);
     }
 
     HttpHandlerResponse reschedule(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -34,7 +34,7 @@ final class ConsoleSchedulingApi {
         }
         return ConsoleMessageApi.handled(
                 "rescheduled",
-                request.login()
+                request.connection()
                         .admin()
                         .delayed(queue)
                         .reschedule(
@@ -45,7 +45,7 @@ final class ConsoleSchedulingApi {
         String queue = request.require("queue");
         return ConsoleMessageApi.handled(
                 "cancelled",
-                request.login()
+                request.connection()
                         .admin()
                         .delayed(queue)
                         .cancel(ConsoleMessageApi.selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
@@ -58,7 +58,7 @@ final class ConsoleSchedulingApi {
         } catch (DateTimeException e) {
             throw new HttpException(HttpException.BAD_REQUEST, "no such time zone: reason=" + e.getMessage());
         }
-        request.login()
+        request.connection()
                 .admin()
                 .createSchedule(new Schedule(
                         request.require("name"),
@@ -70,7 +70,7 @@ final class ConsoleSchedulingApi {
     }
 
     HttpHandlerResponse deleteSchedule(HttpHandlerRequest request) throws HttpException, JMSException {
-        request.login().admin().deleteSchedule(request.require("name"));
+        request.connection().admin().deleteSchedule(request.require("name"));
         return HttpHandlerResponse.json(Map.of("deleted", request.require("name")));
     }
 
@@ -82,10 +82,10 @@ final class ConsoleSchedulingApi {
                 request.flag("shared"),
                 point(request.text("from", "end")),
                 request.text("selector", ""));
-        if (subscription.exists(request.login().admin())) {
+        if (subscription.exists(request.connection().admin())) {
             throw new HttpException(HttpException.CONFLICT, "subscription exists: subscription=" + subscription.name());
         }
-        try (Connection connection = request.login().connect()) {
+        try (Connection connection = request.connection().connect()) {
             subscription.create(connection);
         }
         return HttpHandlerResponse.json(Map.of("created", subscription.name()));
@@ -93,7 +93,7 @@ final class ConsoleSchedulingApi {
 
     HttpHandlerResponse seek(HttpHandlerRequest request) throws HttpException, JMSException {
         String point = point(request.require("to"));
-        request.login().admin().seek(request.text("clientId", ""), request.require("subscription"), point);
+        request.connection().admin().seek(request.text("clientId", ""), request.require("subscription"), point);
         return HttpHandlerResponse.json(Map.of("sought", request.require("subscription")));
     }
 

@@ -35,7 +35,7 @@ final class ConsoleSendApi {
                     HttpException.BAD_REQUEST,
                     "message would expire before it is due: timeToLiveMs=" + timeToLiveMs + " delayMs=" + delayMs);
         }
-        try (Connection connection = request.login().connect();
+        try (Connection connection = request.connection().connect();
                 Session session = connection.createSession()) {
             // Before the producer, which may create the destination.
             Message message = message(session, request);

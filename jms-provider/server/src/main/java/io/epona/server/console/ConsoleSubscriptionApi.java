@@ -32,7 +32,7 @@ final class ConsoleSubscriptionApi {
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
         String topic = request.text("topic", "");
         String name = request.text("subscription", "");
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         List<Map<String, Object>> found = name.isEmpty()
                 ? BrokerStatusSnapshot.rows(admin, "subscriptions", topic.isEmpty() ? "" : "topic://" + topic)
                 : BrokerStatusSnapshot.rows(admin, "subscription", request.text("clientId", "") + '\n' + name);
@@ -62,7 +62,7 @@ final class ConsoleSubscriptionApi {
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
         String name = request.require("subscription");
         String selector = ConsoleMessageApi.selectorOfChange(request);
-        DurableSubscriptions subscriptions = request.login().admin().durableSubscriptions();
+        DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
         return ConsoleMessageApi.handled(
                 "purged",
                 subscriptions.purge(request.text("clientId", ""), name, selector, EponaAdmin.NO_LIMIT, count -> {}));
@@ -71,7 +71,7 @@ final class ConsoleSubscriptionApi {
     HttpHandlerResponse delete(HttpHandlerRequest request) throws HttpException, JMSException {
         String name = request.require("subscription");
         boolean isForced = request.flag("force");
-        DurableSubscriptions subscriptions = request.login().admin().durableSubscriptions();
+        DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
         long dropped = subscriptions.delete(request.text("clientId", ""), name, isForced);
         return HttpHandlerResponse.json(AdminResultFields.deleted(name, dropped));
     }

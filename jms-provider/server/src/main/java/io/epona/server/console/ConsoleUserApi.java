@@ -18,7 +18,7 @@ final class ConsoleUserApi {
     private static final int MAX_DESTINATIONS = 100;
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException {
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         return HttpHandlerResponse.rows(rows -> {
             admin.forEachRow("users", "", row -> {
                 Map<String, Object> fields = new LinkedHashMap<>(row);
@@ -37,7 +37,7 @@ final class ConsoleUserApi {
         if (user.contains(" ")) {
             throw new HttpException(HttpException.BAD_REQUEST, "user name must not contain spaces: user=" + user);
         }
-        EponaAdmin admin = request.login().admin();
+        EponaAdmin admin = request.connection().admin();
         List<Map<String, Object>> rows = new ArrayList<>();
         for (String destination : given.isEmpty() ? List.of(PermissionScope.BROKER.toString()) : given) {
             for (Map<String, Object> decision : decisions(admin, user, destination)) {

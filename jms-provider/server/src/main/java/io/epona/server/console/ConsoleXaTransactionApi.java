@@ -18,7 +18,7 @@ final class ConsoleXaTransactionApi {
             "forget", BranchVerb.FORGET);
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
-        XaAdminClient desk = request.login().transactions();
+        XaAdminClient desk = request.connection().transactions();
         return HttpHandlerResponse.rows(rows -> {
             desk.list().forEach(branch -> rows.accept(XaAdminClient.fields(branch)));
             return Map.of();
@@ -34,7 +34,7 @@ final class ConsoleXaTransactionApi {
         }
         String xid = request.require("xid");
         try {
-            request.login().transactions().decide(verb, BranchXid.parse(xid));
+            request.connection().transactions().decide(verb, BranchXid.parse(xid));
         } catch (IllegalArgumentException e) {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         } catch (XAException e) {

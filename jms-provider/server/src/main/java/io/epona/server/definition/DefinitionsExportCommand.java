@@ -31,7 +31,7 @@ final class DefinitionsExportCommand implements Callable<Integer> {
     private BrokerLoginOptions broker;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

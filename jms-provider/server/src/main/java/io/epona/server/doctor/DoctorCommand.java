@@ -75,13 +75,13 @@ public final class DoctorCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     private final DoctorReport report = new DoctorReport();
 
     @Override
     public Integer call() throws IOException {
-        log.apply(LogLevel.ERROR);
+        logging.apply(LogLevel.ERROR);
         Instant now = InstantSource.system().instant();
         try {
             ServerConfiguration configuration = ServerConfiguration.read(configFile);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnectionHandler.class);
 
-    private final HttpRouter pages;
+    private final HttpRouter router;
     private final long timeoutMs;
     /** Pipelined requests. Reading pauses while there are any. */
     private final ArrayDeque<Call> waiting = new ArrayDeque<>(1);
@@ -45,8 +45,8 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
     }
 
     /** @param timeoutMs how long a client may take to accept one chunk of a streamed response */
-    HttpConnectionHandler(HttpRouter pages, long timeoutMs) {
-        this.pages = pages;
+    HttpConnectionHandler(HttpRouter router, long timeoutMs) {
+        this.router = router;
         this.timeoutMs = timeoutMs;
     }
 
@@ -79,7 +79,7 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
 
     private void dispatch(ChannelHandlerContext context, Call call) {
         HttpRequest request = call.head();
-        HttpHandlerPool pool = pages.pool(request);
+        HttpHandlerPool pool = router.pool(request);
         HttpResponseWriter response = new HttpResponseWriter(context.channel(), request, pool, timeoutMs);
         if (request.decoderResult().isFailure()) {
             reject(context, response, malformed(request.decoderResult().cause()));
@@ -88,7 +88,7 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
         HttpPeer peer = HttpPeer.of(context.channel());
         try {
             pool.threads()
-                    .execute(() -> run(context, response, () -> pages.respond(request, call.body(), peer, response)));
+                    .execute(() -> run(context, response, () -> router.respond(request, call.body(), peer, response)));
         } catch (RejectedExecutionException e) {
             reject(
                     context,

@@ -22,11 +22,11 @@ public final class HttpHandlerRequest implements AutoCloseable {
 
     private final HttpHeaders headers;
     private final HttpPeer peer;
-    private final HttpUserConnectionCache logins;
+    private final HttpUserConnectionCache connections;
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();
     private byte[] body = {};
     /** Null until a handler needs it. */
-    private HttpUserBrokerConnection login;
+    private HttpUserBrokerConnection connection;
 
     /**
      * Parses a request target.
@@ -34,11 +34,11 @@ public final class HttpHandlerRequest implements AutoCloseable {
      * @param target the path and query, in absolute form if it comes from a proxy
      * @throws HttpException if the target is malformed
      */
-    HttpHandlerRequest(String target, HttpHeaders headers, HttpPeer peer, HttpUserConnectionCache logins)
+    HttpHandlerRequest(String target, HttpHeaders headers, HttpPeer peer, HttpUserConnectionCache connections)
             throws HttpException {
         this.headers = headers;
         this.peer = peer;
-        this.logins = logins;
+        this.connections = connections;
         int mark = target.indexOf('?');
         if (!pathOf(target).startsWith("/")) {
             throw new HttpException(HttpException.BAD_REQUEST, "request target must have a path: " + target);
@@ -114,26 +114,26 @@ public final class HttpHandlerRequest implements AutoCloseable {
     }
 
     /** Authenticates the caller, and returns their connection to the broker. */
-    public HttpUserBrokerConnection login() throws HttpException {
-        if (login == null) {
-            login = logins.acquire(header("Authorization"), peer);
+    public HttpUserBrokerConnection connection() throws HttpException {
+        if (connection == null) {
+            connection = connections.acquire(header("Authorization"), peer);
         }
-        return login;
+        return connection;
     }
 
     /** Rejects a caller whom the broker would not accept. A follower, which has no broker, accepts only monitors. */
     public void authenticate() throws HttpException {
-        if (logins.isStandby()) {
+        if (connections.isStandby()) {
             cluster();
         } else {
-            login();
+            connection();
         }
     }
 
     /** {@linkplain #authenticate Authenticates} the caller, and returns who they are. */
     public HttpCaller caller() throws HttpException {
         authenticate();
-        return logins.caller(header("Authorization"), peer);
+        return connections.caller(header("Authorization"), peer);
     }
 
     /** Returns the body, which is empty unless the route {@linkplain HttpRoute#readsBody reads it}. */
@@ -143,23 +143,23 @@ public final class HttpHandlerRequest implements AutoCloseable {
 
     /** Returns a connection that reads all reports, whoever the caller is. */
     HttpUserBrokerConnection loginAsMonitor() throws HttpException {
-        if (login == null) {
-            login = logins.acquireMonitor();
+        if (connection == null) {
+            connection = connections.acquireMonitor();
         }
-        return login;
+        return connection;
     }
 
     /** The cluster as this node sees it, if the sender may monitor it. Works on a follower, too. */
     public ClusterView cluster() throws HttpException {
-        return logins.cluster(header("Authorization"), peer);
+        return connections.cluster(header("Authorization"), peer);
     }
 
     /** Releases the login. The port calls this after the response body has been generated. */
     @Override
     public void close() {
-        if (login != null) {
-            login.close();
-            login = null;
+        if (connection != null) {
+            connection.close();
+            connection = null;
         }
     }
 

@@ -56,9 +56,9 @@ public record HttpHandlerResponse(int status, String type, Body content, Map<Str
     }
 
     /** The rows of one of the broker's reports, fetched page by page as the client reads them. */
-    public static HttpHandlerResponse report(HttpUserBrokerConnection login, String report, String about) {
+    public static HttpHandlerResponse report(HttpUserBrokerConnection connection, String report, String about) {
         return rows(rows -> {
-            login.admin().forEachRow(report, about, rows::accept);
+            connection.admin().forEachRow(report, about, rows::accept);
             return Map.of();
         });
     }

@@ -18,16 +18,16 @@ final class HttpRouter implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpRouter.class);
 
     private final CrossSiteRequestGuard guard;
-    private final HttpUserConnectionCache logins;
+    private final HttpUserConnectionCache connections;
     /** By path, then by method. */
     private final Map<String, Map<String, HttpRoute>> routes = new TreeMap<>();
 
     private final Map<HttpRouteCategory, HttpHandlerPool> pools = new EnumMap<>(HttpRouteCategory.class);
 
     /** @param all the routes; a later one replaces an earlier one with the same method and path */
-    HttpRouter(CrossSiteRequestGuard guard, HttpUserConnectionCache logins, List<HttpRoute> all) {
+    HttpRouter(CrossSiteRequestGuard guard, HttpUserConnectionCache connections, List<HttpRoute> all) {
         this.guard = guard;
-        this.logins = logins;
+        this.connections = connections;
         for (HttpRoute route : all) {
             routes.computeIfAbsent(route.path(), key -> new TreeMap<>()).put(route.method(), route);
         }
@@ -56,7 +56,7 @@ final class HttpRouter implements AutoCloseable {
         String method = method(http);
         String path = HttpHandlerRequest.pathOf(http.uri());
         HttpException failure;
-        try (HttpHandlerRequest request = new HttpHandlerRequest(http.uri(), http.headers(), peer, logins)) {
+        try (HttpHandlerRequest request = new HttpHandlerRequest(http.uri(), http.headers(), peer, connections)) {
             guard.check(method, http.headers());
             HttpRoute route = route(method, path);
             if (!route.isReadOnly()) {

@@ -93,10 +93,10 @@ final class HttpUserConnectionCache implements AutoCloseable {
                 return known.retain();
             }
         }
-        HttpUserBrokerConnection login = connector.connect().retain();
+        HttpUserBrokerConnection connection = connector.connect().retain();
         HttpUserBrokerConnection evicted;
         synchronized (byHeader) {
-            evicted = byHeader.put(key, login);
+            evicted = byHeader.put(key, connection);
             if (byHeader.size() > LIMIT) {
                 evicted = byHeader.remove(byHeader.keySet().iterator().next());
             }
@@ -104,8 +104,8 @@ final class HttpUserConnectionCache implements AutoCloseable {
         if (evicted != null) {
             evicted.close();
         }
-        cleaner.schedule(() -> evict(key, login), LIFETIME_S, TimeUnit.SECONDS);
-        return login;
+        cleaner.schedule(() -> evict(key, connection), LIFETIME_S, TimeUnit.SECONDS);
+        return connection;
     }
 
     boolean isStandby() {
@@ -144,10 +144,10 @@ final class HttpUserConnectionCache implements AutoCloseable {
         throttle.check(address, credentials.user());
         try {
             String uri = "vm://" + vmName + "/" + address + "?resumeTimeoutMs=1000&sendTimeoutMs=" + SEND_TIMEOUT_MS;
-            HttpUserBrokerConnection login =
+            HttpUserBrokerConnection connection =
                     new HttpUserBrokerConnection(uri, credentials.user(), credentials.password());
             throttle.onSuccess(address, credentials.user());
-            return login;
+            return connection;
         } catch (JMSException e) {
             if (ErrorCode.AUTHENTICATION_FAILED.label().equals(e.getErrorCode())) {
                 throttle.onFailure(address, credentials.user());
@@ -200,13 +200,13 @@ final class HttpUserConnectionCache implements AutoCloseable {
         return new HttpException(status, e.getMessage(), e);
     }
 
-    private void evict(Object key, HttpUserBrokerConnection login) {
+    private void evict(Object key, HttpUserBrokerConnection connection) {
         boolean wasThere;
         synchronized (byHeader) {
-            wasThere = byHeader.remove(key, login);
+            wasThere = byHeader.remove(key, connection);
         }
         if (wasThere) {
-            login.close();
+            connection.close();
         }
     }
 

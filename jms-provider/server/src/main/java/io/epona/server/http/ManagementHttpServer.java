@@ -51,7 +51,7 @@ public final class ManagementHttpServer implements AutoCloseable {
     private final long timeoutMs;
     private final String vmName = "epona-http-" + UUID.randomUUID();
     private final LocalNodeState local;
-    private final HttpUserConnectionCache logins;
+    private final HttpUserConnectionCache connections;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("epona-http-io", true), NioIoHandler.newFactory());
     private final ProcessMetrics process;
@@ -66,7 +66,7 @@ public final class ManagementHttpServer implements AutoCloseable {
     private ManagementHttpServer(ServerConfiguration configuration, long timeoutMs) {
         this.timeoutMs = timeoutMs;
         local = new LocalNodeState(configuration.has(ConfigKey.CLUSTER_MEMBERS));
-        logins = new HttpUserConnectionCache(vmName, local);
+        connections = new HttpUserConnectionCache(vmName, local);
         process = new ProcessMetrics(BrokerConfigurer.certificates(configuration));
     }
 
@@ -114,7 +114,7 @@ public final class ManagementHttpServer implements AutoCloseable {
         if (configuration.flag(ConfigKey.PROBE_METRICS)) {
             routes.add(new PrometheusMetricsHandler(local, process, false).route());
         }
-        HttpRouter router = new HttpRouter(new CrossSiteRequestGuard(host, isLocal), logins, routes);
+        HttpRouter router = new HttpRouter(new CrossSiteRequestGuard(host, isLocal), connections, routes);
         probes = new HttpListener(host, null, router, socketLimit() / 2, timeoutMs);
         int port = configuration.integer(ConfigKey.PROBE_PORT);
         try {
@@ -136,7 +136,7 @@ public final class ManagementHttpServer implements AutoCloseable {
         List<HttpRoute> routes = new ArrayList<>(new HttpHealthProbes(local).routes());
         routes.add(new PrometheusMetricsHandler(local, process, true).route());
         routes.addAll(more);
-        HttpRouter router = new HttpRouter(new CrossSiteRequestGuard(host, isLocal), logins, routes);
+        HttpRouter router = new HttpRouter(new CrossSiteRequestGuard(host, isLocal), connections, routes);
         tlsContext = tls.isEmpty() ? null : context(tls.get());
         management = new HttpListener(host, tlsContext, router, socketLimit(), timeoutMs);
         bindManagementPort(configuration, host);
@@ -198,7 +198,7 @@ public final class ManagementHttpServer implements AutoCloseable {
     /** Called when the broker starts serving clients. */
     public void onStarted(EponaBroker broker) {
         // Connections to the broker of an earlier term have failed permanently.
-        logins.clear();
+        connections.clear();
         broker.sampleMetrics(SAMPLING_INTERVAL);
         local.onStarted(broker);
         if (local.isClustered()) {
@@ -212,7 +212,7 @@ public final class ManagementHttpServer implements AutoCloseable {
     private void disconnectAfter(EponaBroker broker) {
         try {
             broker.awaitEnd();
-            logins.clear();
+            connections.clear();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -220,7 +220,7 @@ public final class ManagementHttpServer implements AutoCloseable {
 
     /** Called before a graceful shutdown of the broker, which the cached connections would log as a loss. */
     public void onStopping() {
-        logins.clear();
+        connections.clear();
     }
 
     /** Called when this process has started as a cluster node. */
@@ -245,6 +245,6 @@ public final class ManagementHttpServer implements AutoCloseable {
             WaitTimeouts.warn("httpEventLoopExit", TimeUnit.SECONDS.toMillis(SHUTDOWN_TIMEOUT_S));
         }
         Stream.of(management, probes).filter(Objects::nonNull).forEach(HttpListener::close);
-        logins.close();
+        connections.close();
     }
 }

@@ -41,7 +41,7 @@ final class BrokerImportTarget implements MessageImportTarget {
     private final BrokerLogin login;
     private final boolean allowsDifferences;
     private final InstantSource clock;
-    private final ResumableConnection link;
+    private final ResumableConnection connection;
     /** Below the JMS API, whose producers would replace the ids and times. */
     private final ClientSession session;
 
@@ -60,15 +60,15 @@ final class BrokerImportTarget implements MessageImportTarget {
         this.login = login;
         this.allowsDifferences = allowsDifferences;
         this.clock = clock;
-        link = ResumableConnection.connect(
+        connection = ResumableConnection.connect(
                 new BrokerUriAndCredentials(login.uri(), Credentials.of(login.user(), login.password())), failure -> {
                     // The next call reports the failure.
                 });
         try {
-            link.handshake("");
-            session = link.openSession(true);
+            connection.handshake("");
+            session = connection.openSession(true);
         } catch (JMSException e) {
-            link.close();
+            connection.close();
             throw e;
         }
     }
@@ -228,6 +228,6 @@ final class BrokerImportTarget implements MessageImportTarget {
         if (definitions != null) {
             definitions.close();
         }
-        link.close();
+        connection.close();
     }
 }

@@ -25,7 +25,7 @@ final class JournalDump implements JournalVisitor {
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean isJson;
-    private final JournalEffectDescriber reader;
+    private final JournalEffectDescriber describer;
     private long from;
     private long to = Long.MAX_VALUE;
     private Set<String> types = Set.of();
@@ -36,12 +36,12 @@ final class JournalDump implements JournalVisitor {
             PrintWriter out,
             PrintWriter err,
             boolean isJson,
-            JournalEffectDescriber reader) {
+            JournalEffectDescriber describer) {
         this.inspection = inspection;
         this.out = out;
         this.err = err;
         this.isJson = isJson;
-        this.reader = reader;
+        this.describer = describer;
     }
 
     /**
@@ -59,9 +59,9 @@ final class JournalDump implements JournalVisitor {
 
     @Override
     public void onRecord(JournalRecordView view) {
-        String type = reader.typeName(view);
+        String type = describer.typeName(view);
         if (isSelected(view, type) || view.type() == MessageBatchRecord.TYPE && isInRange(view)) {
-            for (JournalEffectDescription effect : reader.describe(view)) {
+            for (JournalEffectDescription effect : describer.describe(view)) {
                 if (isSelected(view, type) || isSelected(view, effect.type())) {
                     print(view, effect.type(), effect.fields());
                 }
@@ -124,8 +124,8 @@ final class JournalDump implements JournalVisitor {
     }
 
     private void printLost(JournalRecordView view, boolean isIntact) {
-        if (isSelected(view, reader.typeName(view))) {
-            err.println("lost record: position=" + view.position() + " type=" + reader.typeName(view) + " intact="
+        if (isSelected(view, describer.typeName(view))) {
+            err.println("lost record: position=" + view.position() + " type=" + describer.typeName(view) + " intact="
                     + isIntact);
         }
     }

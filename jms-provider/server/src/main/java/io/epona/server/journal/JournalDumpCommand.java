@@ -36,7 +36,7 @@ final class JournalDumpCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private JournalToolOptions source;
+    private JournalToolOptions options;
 
     @Option(names = "--from", paramLabel = "POSITION", defaultValue = "0", description = "Start position, inclusive.")
     private long from;
@@ -55,16 +55,16 @@ final class JournalDumpCommand implements Callable<Integer> {
     private boolean withBodies;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         JournalEffectDescriber describer = new JournalEffectDescriber(withBodies);
         checkTypes(describer);
         PrintWriter err = spec.commandLine().getErr();
-        ReadOnlyJournalInspector inspection = source.open();
+        ReadOnlyJournalInspector inspection = options.open();
         try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
-            JournalDump dump = new JournalDump(inspection, out, err, source.isJson(), describer);
+            JournalDump dump = new JournalDump(inspection, out, err, options.isJson(), describer);
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEndState end = inspection.read(dump);
             if (JournalReportFormat.isTorn(end)) {

@@ -38,7 +38,7 @@ final class JournalExport {
     private static final int MAX_SCANS_WITHOUT_PROGRESS = 5;
 
     private final Path directory;
-    private final ExportFilterOptions selection;
+    private final ExportFilterOptions filter;
     private final PrintWriter out;
     private final PrintWriter err;
     private final MessageProgressMeter progress;
@@ -47,9 +47,9 @@ final class JournalExport {
     private boolean isIntact = true;
     private boolean hasOmissions;
 
-    JournalExport(Path directory, ExportFilterOptions selection, PrintWriter out, PrintWriter err) {
+    JournalExport(Path directory, ExportFilterOptions filter, PrintWriter out, PrintWriter err) {
         this.directory = directory;
-        this.selection = selection;
+        this.filter = filter;
         this.out = out;
         this.err = err;
         progress = new MessageProgressMeter(err, "exported");
@@ -57,7 +57,7 @@ final class JournalExport {
 
     /** @return the exit code */
     int run() throws CommandFailedException, IOException, JournalOpenException {
-        printLine(ExportFile.header(selection.isMessagesOnly() ? ExportFile.MESSAGES_VERSION : ExportFile.VERSION));
+        printLine(ExportFile.header(filter.isMessagesOnly() ? ExportFile.MESSAGES_VERSION : ExportFile.VERSION));
         long before = -1;
         int scans = 0;
         boolean isDone = false;
@@ -74,7 +74,7 @@ final class JournalExport {
             before = progress.count();
             isDone = scanAndPrint(isFirst);
         }
-        if (!selection.isMessagesOnly()) {
+        if (!filter.isMessagesOnly()) {
             Map<String, Object> end = new LinkedHashMap<>();
             end.put(ExportedBrokerState.RECORD, ExportFile.END);
             end.put("messages", progress.count());
@@ -97,7 +97,7 @@ final class JournalExport {
                 isIntact = scan.report(journal, groups.end(), err);
                 resolveSelection(source);
             }
-            ExportedBrokerState state = source.exportedState(selection::includes, selection.isEverything());
+            ExportedBrokerState state = source.exportedState(filter::includes, filter.isEverything());
             if (isFirst) {
                 start(source, state);
             }
@@ -105,13 +105,13 @@ final class JournalExport {
             try (OfflineMessageReader reader = new OfflineMessageReader(
                     journal.directory(), journal.inspection().segments())) {
                 ExportedMessageIterator messages = new ExportedMessageIterator(
-                        source, history, selection::includes, selection.isMessagesOnly(), nowMs);
+                        source, history, filter::includes, filter.isMessagesOnly(), nowMs);
                 if (!printMessages(messages, reader)) {
                     return false;
                 }
                 printBranchSends(source, state, reader);
             }
-            if (!selection.isMessagesOnly()) {
+            if (!filter.isMessagesOnly()) {
                 state.progressEntries().forEach(this::printLine);
             }
             return true;
@@ -122,17 +122,17 @@ final class JournalExport {
         List<String> known = source.exportedState(uri -> true, false).definitions().destinations().keySet().stream()
                 .map(DestinationUri::toString)
                 .toList();
-        selection.resolve(known);
+        filter.resolve(known);
         // The name of a damaged queue is known only from its messages.
         if (source.unnamedQueues().isEmpty()) {
-            selection.check(known);
+            filter.check(known);
         }
     }
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
-        if (!selection.isMessagesOnly()) {
+        if (!filter.isMessagesOnly()) {
             state.definitionEntries().forEach(this::printLine);
-            if (source.mayHaveUnknownRetention() && !selection.includesHistory()) {
+            if (source.mayHaveUnknownRetention() && !filter.includesHistory()) {
                 err.println("consumed messages are exported only for destinations with a retention property;"
                         + " if retention is set in the broker's configuration, use --history");
             }
@@ -141,10 +141,10 @@ final class JournalExport {
     }
 
     private Set<DestinationUri> retained(JournalExportSource source, ExportedBrokerState state) {
-        if (selection.isMessagesOnly()) {
+        if (filter.isMessagesOnly()) {
             return Set.of();
         }
-        return selection.includesHistory()
+        return filter.includesHistory()
                 ? state.definitions().destinations().keySet()
                 : RetainedMessageIndex.retainedBy(source, state);
     }
@@ -169,15 +169,15 @@ final class JournalExport {
             ExportedXaBranch exported = branch.exported();
             Set<DestinationUri> touched = new HashSet<>();
             exported.consumed().keySet().forEach(queue -> touched.add(queue.destination()));
-            if (!selection.isEverything()) {
+            if (!filter.isEverything()) {
                 readSent(branch, reader, entry -> {
                     if (!entry.isEmpty()) {
                         touched.add(DestinationUri.parse((String) entry.get("destination")));
                     }
                 });
             }
-            boolean isTouched = selection.isEverything() || touched.stream().anyMatch(selection::includes);
-            if (isTouched && !selection.isMessagesOnly() && touched.stream().allMatch(selection::includes)) {
+            boolean isTouched = filter.isEverything() || touched.stream().anyMatch(filter::includes);
+            if (isTouched && !filter.isMessagesOnly() && touched.stream().allMatch(filter::includes)) {
                 readSent(branch, reader, entry -> printMessage(entry, () -> "xid=" + exported.xid()));
                 state.branches().put(exported.xid(), exported);
             } else if (isTouched) {

@@ -45,7 +45,7 @@ final class JournalExportCommand implements Callable<Integer> {
     private JournalDirectoryParameter directory;
 
     @Mixin
-    private ExportFilterOptions selection;
+    private ExportFilterOptions filter;
 
     @Option(
             names = "--file",
@@ -54,11 +54,11 @@ final class JournalExportCommand implements Callable<Integer> {
     private Path file;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        if (selection.includesHistory() && selection.isMessagesOnly()) {
+        if (filter.includesHistory() && filter.isMessagesOnly()) {
             throw new ParameterException(spec.commandLine(), "--history and --messages-only exclude each other");
         }
         if (file == null) {
@@ -93,7 +93,7 @@ final class JournalExportCommand implements Callable<Integer> {
     private int export(PrintWriter out) throws CommandFailedException, IOException, JournalOpenException {
         try (out) {
             return new JournalExport(
-                            directory.path(), selection, out, spec.commandLine().getErr())
+                            directory.path(), filter, out, spec.commandLine().getErr())
                     .run();
         }
     }

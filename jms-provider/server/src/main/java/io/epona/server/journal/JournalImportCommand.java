@@ -43,7 +43,7 @@ final class JournalImportCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @ArgGroup
-    private ImportTargetOptions where;
+    private ImportTargetOptions importTargetOptions;
 
     @Option(names = "--file", paramLabel = "FILE", description = "Read from this file instead of standard input.")
     private Path file;
@@ -64,7 +64,7 @@ final class JournalImportCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     private static final class ImportTargetOptions {
         @Parameters(paramLabel = "DIR", description = "Data directory of a stopped broker; created if missing.")
@@ -121,11 +121,11 @@ final class JournalImportCommand implements Callable<Integer> {
     }
 
     private ExportFileImporter.TargetFactory target() throws CommandFailedException, IOException {
-        if (where != null && where.directory != null) {
-            NewDirectoryCheck.rejectMisread(where.directory);
-            return () -> JournalImportTarget.open(where.directory, InstantSource.system());
+        if (importTargetOptions != null && importTargetOptions.directory != null) {
+            NewDirectoryCheck.rejectMisread(importTargetOptions.directory);
+            return () -> JournalImportTarget.open(importTargetOptions.directory, InstantSource.system());
         }
-        RunningBrokerOptions broker = where == null ? new RunningBrokerOptions() : where.broker;
+        RunningBrokerOptions broker = importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;
         String url = Optional.ofNullable(broker.url)
                 .or(BrokerLoginOptions::environmentUrl)
                 .orElseThrow(() -> new ParameterException(

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 
 /** Imports directly into the journal of a stopped broker. */
 final class JournalImportTarget implements MessageImportTarget {
-    private final OfflineMessageImporter journal;
+    private final OfflineMessageImporter importer;
     private final MessageImportEncoder encoder = new MessageImportEncoder();
     private ExportedBrokerState state;
     private long skippedCount;
 
-    private JournalImportTarget(OfflineMessageImporter journal) {
-        this.journal = journal;
+    private JournalImportTarget(OfflineMessageImporter importer) {
+        this.importer = importer;
     }
 
     static JournalImportTarget open(Path directory, InstantSource clock) throws CommandFailedException, IOException {
@@ -77,7 +77,7 @@ final class JournalImportTarget implements MessageImportTarget {
             throw new InvalidImportException("--from-line could separate prepared XA branches from their messages;"
                     + " import the whole file into a new directory, or use --messages-only");
         }
-        rejectConflicts(journal.conflicts(state, survey.firstNumber()), err);
+        rejectConflicts(importer.conflicts(state, survey.firstNumber()), err);
     }
 
     static void rejectConflicts(List<String> conflicts, PrintWriter err) throws InvalidImportException {
@@ -90,18 +90,18 @@ final class JournalImportTarget implements MessageImportTarget {
 
     @Override
     public void begin() throws InvalidImportException {
-        journal.begin(state);
+        importer.begin(state);
     }
 
     @Override
     public void add(Map<String, Object> entry) throws InvalidImportException, IOException {
-        skippedCount += journal.add(encoder.write(entry)) ? 0 : 1;
+        skippedCount += importer.add(encoder.write(entry)) ? 0 : 1;
     }
 
     @Override
     public void finish() throws IOException {
-        journal.finish();
-        journal.sync();
+        importer.finish();
+        importer.sync();
     }
 
     @Override
@@ -111,21 +111,21 @@ final class JournalImportTarget implements MessageImportTarget {
             warnings.add(
                     "messages were skipped, because their topic has no matching subscription: count=" + skippedCount);
         }
-        if (journal.renumberedCount() > 0) {
+        if (importer.renumberedCount() > 0) {
             warnings.add("messages got a new arrival time, because they follow newer ones or had no valid time: count="
-                    + journal.renumberedCount());
+                    + importer.renumberedCount());
         }
         return warnings;
     }
 
     @Override
     public void confirm() throws IOException {
-        journal.sync();
+        importer.sync();
     }
 
     @Override
     public long confirmedCount() {
-        return journal.durableCount();
+        return importer.durableCount();
     }
 
     @Override
@@ -135,6 +135,6 @@ final class JournalImportTarget implements MessageImportTarget {
 
     @Override
     public void close() {
-        journal.close();
+        importer.close();
     }
 }

@@ -37,7 +37,7 @@ final class JournalRepair {
     private final Path segments;
     private final Path target;
     private final PrintWriter err;
-    private final DurableFileOperations entries = new DurableFileOperations();
+    private final DurableFileOperations operations = new DurableFileOperations();
     private final List<String> notes = new ArrayList<>();
     private List<JournalDamagedRange> segmentDamages;
     private Set<String> missing;
@@ -59,12 +59,12 @@ final class JournalRepair {
     void run() throws CommandFailedException, IOException, JournalOpenException {
         checkTarget();
         checkSpace();
-        entries.create(target);
+        operations.create(target);
         boolean isDone = false;
         try {
             read();
             check();
-            entries.rename(target.resolve(UNFINISHED), target.resolve("journal"));
+            operations.rename(target.resolve(UNFINISHED), target.resolve("journal"));
             isDone = true;
         } finally {
             if (!isDone) {

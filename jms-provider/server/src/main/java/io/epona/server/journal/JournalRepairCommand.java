@@ -35,7 +35,7 @@ final class JournalRepairCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private JournalToolOptions source;
+    private JournalToolOptions options;
 
     @Option(
             names = "--to",
@@ -45,17 +45,17 @@ final class JournalRepairCommand implements Callable<Integer> {
     private Path target;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         NewDirectoryCheck.rejectMisread(target);
         PrintWriter err = spec.commandLine().getErr();
-        JournalRepair repair = new JournalRepair(source.directory(), source.path(), target, err);
+        JournalRepair repair = new JournalRepair(options.directory(), options.path(), target, err);
         repair.run();
         try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
             JournalRepairReport report = new JournalRepairReport(repair, target);
-            if (source.isJson()) {
+            if (options.isJson()) {
                 out.println(JsonWriter.of(report.fields()));
             } else {
                 report.lines().forEach(out::println);

@@ -25,14 +25,14 @@ final class JournalRepairReport {
 
     private long lostMessages() {
         return findings.stream()
-                .flatMap(finding -> finding.lost().stream())
+                .flatMap(region -> region.lost().stream())
                 .filter(record -> record.losesMessage(content))
                 .count();
     }
 
     private long returningMessages() {
         return findings.stream()
-                .flatMap(finding -> finding.lost().stream())
+                .flatMap(region -> region.lost().stream())
                 .mapToLong(record -> record.reappearingMessages(content).size())
                 .sum();
     }
@@ -41,8 +41,8 @@ final class JournalRepairReport {
         return findings.stream().anyMatch(DamagedJournalRegion::isUnknown);
     }
 
-    private Map<String, Object> ofFinding(DamagedJournalRegion finding) {
-        return finding.fields(content, repair.missing());
+    private Map<String, Object> ofFinding(DamagedJournalRegion region) {
+        return region.fields(content, repair.missing());
     }
 
     Map<String, Object> fields() {
@@ -75,7 +75,7 @@ final class JournalRepairReport {
         for (JournalDamagedRange damage : repair.segmentDamages()) {
             lines.add("segment: " + KeyValueFormat.of(JournalReportFormat.of(damage)));
         }
-        findings.forEach(finding -> lines.addAll(finding.lines(content, repair.missing())));
+        findings.forEach(region -> lines.addAll(region.lines(content, repair.missing())));
         repair.notes().forEach(note -> lines.add("note: " + note));
         if (repair.tornTail() != null) {
             lines.add(repair.tornTail());

@@ -15,7 +15,7 @@ final class JournalStatistics implements JournalVisitor {
     private static final long NEVER = -1;
 
     private final JournalScanProgress progress;
-    private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
+    private final JournalEffectDescriber describer = new JournalEffectDescriber(false);
     private final JournalContentSummary content = new JournalContentSummary();
     private final Map<String, RecordTotals> totalsByType = new TreeMap<>();
     private final RecordTotals total = new RecordTotals();
@@ -59,7 +59,7 @@ final class JournalStatistics implements JournalVisitor {
 
     @Override
     public void onRecord(JournalRecordView view) {
-        List<JournalEffectDescription> effects = reader.describe(view);
+        List<JournalEffectDescription> effects = describer.describe(view);
         content.addAll(effects, view);
         count(effects.get(0).type(), effects.size(), view);
     }

@@ -56,7 +56,7 @@ final class JournalStatisticsReport {
         fields.put("transactionsInDoubt", content.inDoubtCount());
         fields.put("unknownRecords", content.unknownCount());
         Map<String, Object> types = new LinkedHashMap<>();
-        statistics.totalsByType().forEach((type, share) -> types.put(type, of(share)));
+        statistics.totalsByType().forEach((type, totals) -> types.put(type, of(totals)));
         fields.put("types", types);
         fields.put("queues", content.queues().stream().map(this::of).toList());
         fields.put("damagedPlaces", statistics.damageCount());
@@ -65,10 +65,10 @@ final class JournalStatisticsReport {
         return fields;
     }
 
-    private static Map<String, Object> of(JournalStatistics.RecordTotals share) {
+    private static Map<String, Object> of(JournalStatistics.RecordTotals totals) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("records", share.count());
-        fields.put("length", share.length());
+        fields.put("records", totals.count());
+        fields.put("length", totals.length());
         return fields;
     }
 
@@ -116,7 +116,7 @@ final class JournalStatisticsReport {
         add(lines, "%-22s %15s %20s", "type", "records", "bytes");
         statistics
                 .totalsByType()
-                .forEach((type, share) -> add(lines, "%-22s %,15d %,20d", type, share.count(), share.length()));
+                .forEach((type, totals) -> add(lines, "%-22s %,15d %,20d", type, totals.count(), totals.length()));
         lines.add("");
         add(lines, "%15s %15s %15s  %s", "added", "removed", "live", "queue or subscription");
         for (QueueContentSummary queue : content.queues()) {

@@ -31,14 +31,14 @@ final class JournalStatsCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private JournalToolOptions source;
+    private JournalToolOptions options;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        ReadOnlyJournalInspector inspection = source.open();
+        ReadOnlyJournalInspector inspection = options.open();
         PrintWriter err = spec.commandLine().getErr();
         JournalScanProgress progress = new JournalScanProgress(err, inspection);
         IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
@@ -46,7 +46,7 @@ final class JournalStatsCommand implements Callable<Integer> {
         JournalEndState end = groups.end();
         try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
             JournalStatisticsReport report = new JournalStatisticsReport(inspection, statistics, end);
-            if (source.isJson()) {
+            if (options.isJson()) {
                 out.println(JsonWriter.of(report.fields()));
             } else {
                 report.lines().forEach(out::println);

@@ -17,7 +17,7 @@ import java.util.Map;
 /** Counts the intact records of a journal, and collects its damaged regions. */
 final class JournalVerification implements JournalVisitor {
     private final JournalScanProgress progress;
-    private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
+    private final JournalEffectDescriber describer = new JournalEffectDescriber(false);
     private final JournalContentSummary content = new JournalContentSummary();
     private final List<DamagedJournalRegion> findings = new ArrayList<>();
     private final Map<Long, List<LostJournalRecord>> lostMessages = new HashMap<>();
@@ -59,7 +59,7 @@ final class JournalVerification implements JournalVisitor {
     @Override
     public void onRecord(JournalRecordView view) {
         recordCount += latest != null && latest.contains(view.position()) ? 0 : 1;
-        List<JournalEffectDescription> effects = reader.describe(view);
+        List<JournalEffectDescription> effects = describer.describe(view);
         content.addAll(effects, view);
         if (view.version() <= EffectsSchemaVersions.SUPPORTED
                 && (message.wrap(view) && !message.areAllIntact() || run.wrap(view) && !run.isIntact())) {
@@ -101,7 +101,7 @@ final class JournalVerification implements JournalVisitor {
 
     @Override
     public void onLost(JournalRecordView view, boolean isIntact) {
-        for (JournalEffectDescription effect : isIntact ? reader.describe(view) : describeDamaged(view)) {
+        for (JournalEffectDescription effect : isIntact ? describer.describe(view) : describeDamaged(view)) {
             addLost(new LostJournalRecord(view.position(), isIntact, effect));
         }
     }
@@ -117,10 +117,10 @@ final class JournalVerification implements JournalVisitor {
     /** Decodes a damaged record on a best-effort basis. */
     private List<JournalEffectDescription> describeDamaged(JournalRecordView view) {
         try {
-            return reader.describe(view);
+            return describer.describe(view);
         } catch (RuntimeException e) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
-            return List.of(new JournalEffectDescription(reader.typeName(view), Map.of()));
+            return List.of(new JournalEffectDescription(describer.typeName(view), Map.of()));
         }
     }
 }

@@ -45,10 +45,10 @@ final class JournalVerifyCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private JournalToolOptions source;
+    private JournalToolOptions options;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
@@ -60,7 +60,7 @@ final class JournalVerifyCommand implements Callable<Integer> {
     private int verify(PrintWriter out) throws CommandFailedException, IOException, JournalOpenException {
         ReadOnlyJournalInspector inspection;
         try {
-            inspection = source.open();
+            inspection = options.open();
         } catch (JournalCorruptException e) {
             printUnreadable(e, out);
             return CliExitCode.FAILED;
@@ -73,13 +73,13 @@ final class JournalVerifyCommand implements Callable<Integer> {
         Optional<JournalCheckpoint> checkpoint = inspection.checkpoint();
         // Skip the audit if there is damage: the findings are more detailed than a recovery error.
         OfflineConsistencyCheck audit = verification.findings().isEmpty()
-                ? OfflineConsistencyCheck.of(source.path())
+                ? OfflineConsistencyCheck.of(options.path())
                 : new OfflineConsistencyCheck(false, List.of());
         boolean isOk = verification.findings().isEmpty()
                 && verification.damagedMessages().isEmpty()
                 && audit.problems().isEmpty()
                 && !checkpoint.map(JournalCheckpoint::isDamaged).orElse(false);
-        if (source.isJson()) {
+        if (options.isJson()) {
             Map<String, Object> report = report(verification, end, inspection);
             report.put("ok", isOk);
             report.put("checkpoint", checkpoint.map(JournalReportFormat::of).orElse(null));
@@ -95,7 +95,7 @@ final class JournalVerifyCommand implements Callable<Integer> {
 
     /** A segment with a damaged header cannot be read, and the other segments cannot be ordered without it. */
     private void printUnreadable(JournalCorruptException e, PrintWriter out) {
-        if (source.isJson()) {
+        if (options.isJson()) {
             JournalDamagedRange damage = new JournalDamagedRange(
                     CommandErrorReporter.cause(e), e.file(), e.offset(), e.position(), e.position());
             Map<String, Object> report = new LinkedHashMap<>();
@@ -121,7 +121,7 @@ final class JournalVerifyCommand implements Callable<Integer> {
         report.put(
                 "damage",
                 verification.findings().stream()
-                        .map(finding -> finding.fields(verification.content(), Set.of()))
+                        .map(region -> region.fields(verification.content(), Set.of()))
                         .toList());
         report.put("damagedMessages", verification.damagedMessages());
         report.put("end", JournalReportFormat.of(end, inspection));
@@ -134,8 +134,8 @@ final class JournalVerifyCommand implements Callable<Integer> {
             JournalEndState end,
             ReadOnlyJournalInspector inspection,
             PrintWriter out) {
-        for (DamagedJournalRegion finding : verification.findings()) {
-            finding.lines(verification.content(), Set.of()).forEach(out::println);
+        for (DamagedJournalRegion region : verification.findings()) {
+            region.lines(verification.content(), Set.of()).forEach(out::println);
         }
         verification
                 .damagedMessages()

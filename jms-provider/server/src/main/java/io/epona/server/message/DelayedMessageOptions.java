@@ -11,14 +11,14 @@ final class DelayedMessageOptions {
     private String id;
 
     @Mixin
-    private MessageFilterOptions selection;
+    private MessageFilterOptions filter;
 
     @Option(names = "--all", description = "Select all delayed messages.")
     private boolean isAll;
 
     /** @throws CommandFailedException unless exactly one of the selecting options is given */
     String selector() throws CommandFailedException {
-        String selector = selection.selector();
+        String selector = filter.selector();
         if (id != null && !selector.isEmpty() || isAll && (id != null || !selector.isEmpty())) {
             throw new CommandFailedException(
                     CliExitCode.USAGE, "--id, --selector and --all are mutually exclusive", null);
@@ -31,6 +31,6 @@ final class DelayedMessageOptions {
     }
 
     long limit() throws CommandFailedException {
-        return selection.limit();
+        return filter.limit();
     }
 }

@@ -28,7 +28,7 @@ final class MessagesBrowseCommand implements Callable<Integer> {
     private String queue;
 
     @Mixin
-    private MessageFilterOptions selection;
+    private MessageFilterOptions filter;
 
     @Mixin
     private AdminCommandOptions options;
@@ -36,11 +36,11 @@ final class MessagesBrowseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
-        long limit = selection.limit();
+        long limit = filter.limit();
         try (Connection connection = DestinationConnectionOptions.connect(options.broker());
                 Session session = connection.createSession();
                 QueueBrowser browser = session.createBrowser(
-                        session.createQueue(name), selection.selector().isEmpty() ? null : selection.selector());
+                        session.createQueue(name), filter.selector().isEmpty() ? null : filter.selector());
                 PrintWriter out = options.output()) {
             connection.start();
             BrowsedMessagePrinter.print(browser.getEnumeration(), limit, options.isJson(), out);

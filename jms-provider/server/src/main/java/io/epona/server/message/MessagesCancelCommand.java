@@ -20,7 +20,7 @@ final class MessagesCancelCommand implements Callable<Integer> {
     private String queue;
 
     @Mixin
-    private DelayedMessageOptions selection;
+    private DelayedMessageOptions delayedMessageOptions;
 
     @Mixin
     private AdminCommandOptions options;
@@ -28,8 +28,8 @@ final class MessagesCancelCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
-        String selector = selection.selector();
-        long limit = selection.limit();
+        String selector = delayedMessageOptions.selector();
+        long limit = delayedMessageOptions.limit();
         return BulkMessageOperationRunner.run(
                 options, "cancelled", (admin, progress) -> admin.delayed(name).cancel(selector, limit, progress));
     }

@@ -27,7 +27,7 @@ final class MessagesMoveCommand implements Callable<Integer> {
     private String target;
 
     @Mixin
-    private MessageFilterOptions selection;
+    private MessageFilterOptions filter;
 
     @Mixin
     private AdminCommandOptions options;
@@ -36,8 +36,8 @@ final class MessagesMoveCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String from = AdminCommandOptions.queueName(queue);
         String to = AdminCommandOptions.queueName(target);
-        long limit = selection.limit();
+        long limit = filter.limit();
         return BulkMessageOperationRunner.run(
-                options, "moved", (admin, progress) -> admin.move(from, to, selection.selector(), limit, progress));
+                options, "moved", (admin, progress) -> admin.move(from, to, filter.selector(), limit, progress));
     }
 }

@@ -23,7 +23,7 @@ final class MessagesPurgeCommand implements Callable<Integer> {
     private String queue;
 
     @Mixin
-    private MessageFilterOptions selection;
+    private MessageFilterOptions filter;
 
     @Mixin
     private AdminCommandOptions options;
@@ -31,8 +31,8 @@ final class MessagesPurgeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
-        long limit = selection.limit();
+        long limit = filter.limit();
         return BulkMessageOperationRunner.run(
-                options, "purged", (admin, progress) -> admin.purge(name, selection.selector(), limit, progress));
+                options, "purged", (admin, progress) -> admin.purge(name, filter.selector(), limit, progress));
     }
 }

@@ -35,7 +35,7 @@ final class MessagesRescheduleCommand implements Callable<Integer> {
     private String to;
 
     @Mixin
-    private DelayedMessageOptions selection;
+    private DelayedMessageOptions delayedMessageOptions;
 
     @Mixin
     private AdminCommandOptions options;
@@ -43,8 +43,8 @@ final class MessagesRescheduleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
-        String selector = selection.selector();
-        long limit = selection.limit();
+        String selector = delayedMessageOptions.selector();
+        long limit = delayedMessageOptions.limit();
         Instant due = due();
         return BulkMessageOperationRunner.run(
                 options,

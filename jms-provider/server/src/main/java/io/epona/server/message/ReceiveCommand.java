@@ -79,7 +79,7 @@ public final class ReceiveCommand implements Callable<Integer> {
     private String clientId;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

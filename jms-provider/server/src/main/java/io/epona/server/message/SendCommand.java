@@ -58,7 +58,7 @@ public final class SendCommand implements Callable<Integer> {
     private Mode mode;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     private static final class Input {
         @Option(

@@ -54,21 +54,21 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
     }
 
     /** Returns the problems that a snapshot shows, most severe first. */
-    public static List<HealthFinding> in(BrokerStatusSnapshot view) {
+    public static List<HealthFinding> in(BrokerStatusSnapshot brokerStatusSnapshot) {
         List<HealthFinding> findings = new ArrayList<>();
-        view.cluster().map(ClusterHealthFindings::in).ifPresent(findings::addAll);
+        brokerStatusSnapshot.cluster().map(ClusterHealthFindings::in).ifPresent(findings::addAll);
         // A leader's failed reload is among the findings of its cluster.
-        if (view.cluster()
+        if (brokerStatusSnapshot.cluster()
                 .filter(cluster -> !cluster.self().reloadError().isEmpty())
                 .isEmpty()) {
-            addReload(view.status(), findings);
+            addReload(brokerStatusSnapshot.status(), findings);
         }
-        addBroker(view.status(), findings);
-        view.slowConsumers().stream()
+        addBroker(brokerStatusSnapshot.status(), findings);
+        brokerStatusSnapshot.slowConsumers().stream()
                 .collect(Collectors.groupingBy(
                         row -> row.get("destination").toString(), TreeMap::new, Collectors.toList()))
                 .forEach((destination, slow) -> findings.add(ofSlow(destination, slow)));
-        for (Map<String, Object> destination : view.destinations()) {
+        for (Map<String, Object> destination : brokerStatusSnapshot.destinations()) {
             addDestination(destination, findings);
         }
         return findings.size() <= LIMIT ? findings : findings.subList(0, LIMIT);

@@ -47,9 +47,9 @@ public final class PrometheusCollector {
      * @param limit the maximum number of destinations with their own series, and likewise of durable subscriptions
      */
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
-        BrokerStatusSnapshot view = BrokerStatusSnapshot.of(admin);
+        BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        List<Map<String, Object>> shown = topDestinations(view.destinations(), limit);
+        List<Map<String, Object>> shown = topDestinations(status.destinations(), limit);
         List<Labels> labels = shown.stream()
                 .map(row -> Labels.of("destination", row.get("destination").toString()))
                 .toList();
@@ -57,7 +57,7 @@ public final class PrometheusCollector {
             snapshots.add(snapshot(metric, shown, labels));
         }
         snapshots.addAll(subscriptions(admin, limit));
-        Map<String, Object> broker = broker(view);
+        Map<String, Object> broker = broker(status);
         for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.BROKER)) {
             snapshots.add(snapshot(metric, List.of(broker), List.of(Labels.EMPTY)));
         }
@@ -136,17 +136,17 @@ public final class PrometheusCollector {
                 .toList();
     }
 
-    private static Map<String, Object> broker(BrokerStatusSnapshot view) {
-        Map<String, Object> broker = new HashMap<>(view.status());
+    private static Map<String, Object> broker(BrokerStatusSnapshot status) {
+        Map<String, Object> broker = new HashMap<>(status.status());
         Runtime runtime = Runtime.getRuntime();
         broker.put("heapBytes", runtime.totalMemory() - runtime.freeMemory());
         broker.put("heapLimitBytes", runtime.maxMemory());
-        broker.put("destinations", (long) view.destinations().size());
-        broker.put("messages", view.sum("messages"));
-        broker.put("slowConsumers", (long) view.slowConsumers().size());
+        broker.put("destinations", (long) status.destinations().size());
+        broker.put("messages", status.sum("messages"));
+        broker.put("slowConsumers", (long) status.slowConsumers().size());
         long deadLetters = 0;
         long oldestMs = 0;
-        for (Map<String, Object> each : view.destinations()) {
+        for (Map<String, Object> each : status.destinations()) {
             deadLetters += is(each, "deadLetterQueue") ? number(each, "messages") : 0;
             oldestMs = Math.max(oldestMs, number(each, "oldestMs"));
         }

@@ -46,19 +46,19 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        BrokerStatusSnapshot view;
+        BrokerStatusSnapshot status;
         try (EponaAdmin admin = options.connect()) {
-            view = BrokerStatusSnapshot.of(admin);
+            status = BrokerStatusSnapshot.of(admin);
         }
-        List<HealthFinding> findings = HealthFinding.in(view);
+        List<HealthFinding> findings = HealthFinding.in(status);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            Map<String, Object> fields = new LinkedHashMap<>(view.status());
+            Map<String, Object> fields = new LinkedHashMap<>(status.status());
             fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
             out.println(JsonWriter.of(fields));
         } else {
             CliTextTable table = new CliTextTable("BROKER", options.broker().url());
-            view.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
+            status.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));
         }

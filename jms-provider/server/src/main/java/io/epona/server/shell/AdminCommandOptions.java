@@ -24,7 +24,7 @@ public final class AdminCommandOptions {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     public boolean isJson() {
         return isJson;

@@ -28,18 +28,18 @@ final class SubscriptionsBrowseCommand implements Callable<Integer> {
     private SubscriptionKeyArguments key;
 
     @Mixin
-    private MessageFilterOptions selection;
+    private MessageFilterOptions filter;
 
     @Mixin
     private AdminCommandOptions options;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        long limit = selection.limit();
+        long limit = filter.limit();
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             Enumeration<Message> messages =
-                    admin.durableSubscriptions().browse(key.clientId(), key.name(), selection.selector());
+                    admin.durableSubscriptions().browse(key.clientId(), key.name(), filter.selector());
             BrowsedMessagePrinter.print(messages, limit, options.isJson(), out);
         }
         return CliExitCode.OK;

@@ -24,18 +24,18 @@ final class SubscriptionsPurgeCommand implements Callable<Integer> {
     private SubscriptionKeyArguments key;
 
     @Mixin
-    private MessageFilterOptions selection;
+    private MessageFilterOptions filter;
 
     @Mixin
     private AdminCommandOptions options;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        long limit = selection.limit();
+        long limit = filter.limit();
         return BulkMessageOperationRunner.run(
                 options,
                 "purged",
                 (admin, progress) -> admin.durableSubscriptions()
-                        .purge(key.clientId(), key.name(), selection.selector(), limit, progress));
+                        .purge(key.clientId(), key.name(), filter.selector(), limit, progress));
     }
 }

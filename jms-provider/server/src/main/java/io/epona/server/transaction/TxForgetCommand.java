@@ -18,10 +18,10 @@ import picocli.CommandLine.Mixin;
         })
 final class TxForgetCommand implements Callable<Integer> {
     @Mixin
-    private XaResolveCommandOptions decision;
+    private XaResolveCommandOptions options;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        return decision.execute(BranchVerb.FORGET, "forgotten");
+        return options.execute(BranchVerb.FORGET, "forgotten");
     }
 }

@@ -29,17 +29,17 @@ final class TxListCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private XaAdminCommandRunner tool;
+    private XaAdminCommandRunner runner;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        List<XaBranchInfo> branches = tool.list();
+        List<XaBranchInfo> branches = runner.list();
         PrintWriter out = spec.commandLine().getOut();
         for (XaBranchInfo branch : branches) {
             out.println(isJson ? JsonWriter.of(XaAdminClient.fields(branch)) : line(branch));

@@ -18,10 +18,10 @@ import picocli.CommandLine.Mixin;
         })
 final class TxRollbackCommand implements Callable<Integer> {
     @Mixin
-    private XaResolveCommandOptions decision;
+    private XaResolveCommandOptions options;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        return decision.execute(BranchVerb.OPERATOR_ROLLBACK, "rolled back");
+        return options.execute(BranchVerb.OPERATOR_ROLLBACK, "rolled back");
     }
 }

@@ -14,45 +14,45 @@ import java.util.Map;
 import javax.transaction.xa.XAException;
 
 /** Lists and resolves a broker's XA branches, on a new connection for each call. Thread-safe; blocks. */
-public record XaAdminClient(BrokerUriAndCredentials way) {
+public record XaAdminClient(BrokerUriAndCredentials target) {
     /** Creates a client for a broker; a null user means anonymous access. */
     public static XaAdminClient of(EponaUri uri, String user, String password) throws JMSException {
         return new XaAdminClient(new BrokerUriAndCredentials(uri, Credentials.of(user, password)));
     }
 
     private ResumableConnection connect() throws JMSException {
-        ResumableConnection link = ResumableConnection.connect(way, failure -> {
+        ResumableConnection connection = ResumableConnection.connect(target, failure -> {
             // The next request reports the failure.
         });
         boolean isIntroduced = false;
         try {
-            link.handshake("");
+            connection.handshake("");
             isIntroduced = true;
         } finally {
             if (!isIntroduced) {
-                link.close();
+                connection.close();
             }
         }
-        return link;
+        return connection;
     }
 
     /** Returns all active and prepared branches, and the heuristic outcomes that operators have decided. */
     public List<XaBranchInfo> list() throws JMSException {
-        ResumableConnection link = connect();
+        ResumableConnection connection = connect();
         try {
-            return link.openSession(false).branches().list(true);
+            return connection.openSession(false).branches().list(true);
         } finally {
-            link.close();
+            connection.close();
         }
     }
 
     /** @throws XAException if the broker did not complete the branch */
     public void decide(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        ResumableConnection link = connect();
+        ResumableConnection connection = connect();
         try {
-            link.openSession(false).branches().complete(verb, xid);
+            connection.openSession(false).branches().complete(verb, xid);
         } finally {
-            link.close();
+            connection.close();
         }
     }
 

@@ -21,17 +21,17 @@ final class XaResolveCommandOptions {
     private String xid;
 
     @Mixin
-    private XaAdminCommandRunner tool;
+    private XaAdminCommandRunner runner;
 
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions log;
+    private CliLoggingOptions logging;
 
     /** Sends the decision to the broker, and prints the outcome. */
     int execute(BranchVerb verb, String result) throws CommandFailedException, JMSException, IOException {
-        tool.decide(verb, xid);
+        runner.decide(verb, xid);
         XaAdminCommandRunner.print(spec.commandLine().getOut(), isJson, xid, result);
         return CliExitCode.OK;
     }

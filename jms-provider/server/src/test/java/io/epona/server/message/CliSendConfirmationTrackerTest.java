@@ -13,35 +13,35 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
 class CliSendConfirmationTrackerTest {
-    private final CliSendConfirmationTracker result =
+    private final CliSendConfirmationTracker tracker =
             new CliSendConfirmationTracker(new MessageProgressMeter(new PrintWriter(new StringWriter()), "sent"));
 
     @Test
     void shouldSucceedWhenEverythingWasConfirmed() throws CommandFailedException {
-        result.confirmed(3);
+        tracker.confirmed(3);
 
-        assertFalse(result.hasFailed());
-        result.check();
+        assertFalse(tracker.hasFailed());
+        tracker.check();
     }
 
     @Test
     void shouldNameTheLinesThatWereNotConfirmedInOrder() {
-        result.confirmed(4);
-        result.notConfirmed(9, 9, new IOException("first cause"));
-        result.notConfirmed(6, 7, new IOException("second cause"));
+        tracker.confirmed(4);
+        tracker.notConfirmed(9, 9, new IOException("first cause"));
+        tracker.notConfirmed(6, 7, new IOException("second cause"));
 
-        assertTrue(result.hasFailed());
-        CommandFailedException e = assertThrows(CommandFailedException.class, result::check);
+        assertTrue(tracker.hasFailed());
+        CommandFailedException e = assertThrows(CommandFailedException.class, tracker::check);
         assertEquals("not confirmed: lines=6..7,9 confirmed=4 notSentAfterLine=9 cause=first cause", e.getMessage());
     }
 
     @Test
     void shouldNotNameMoreRangesThanALineHolds() {
         for (long line = 1; line <= 21; line += 2) {
-            result.notConfirmed(line, line, new IOException("refused"));
+            tracker.notConfirmed(line, line, new IOException("refused"));
         }
 
-        CommandFailedException e = assertThrows(CommandFailedException.class, result::check);
+        CommandFailedException e = assertThrows(CommandFailedException.class, tracker::check);
         assertTrue(e.getMessage().contains("lines=1,3,5,7,9,11,13,15,17,19,… "), e.getMessage());
     }
 }

@@ -248,26 +248,26 @@ public final class InMemoryConsensus {
 
         private void follow() {
             Random snapshots = new Random(number);
-            ReplicationBatchAssembler order = new ReplicationBatchAssembler();
+            ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
             NioBuffer buffer = new NioBuffer();
             try {
                 Entry entry = take(0, this);
                 for (int next = 1; entry != null; next++) {
                     if (entry.place() == null) {
-                        order.onTerm(entry.term());
+                        assembler.onTerm(entry.term());
                         member.onTerm(entry.term(), entry.leader() == number && isCurrent(entry.term()));
                         member.onCommonEffectsVersion(commonEffectsVersion);
                     } else {
                         buffer.wrap(entry.bytes());
-                        if (order.accept(
+                        if (assembler.accept(
                                 entry.place(), entry.part(), entry.isLast(), buffer, 0, entry.bytes().length)) {
-                            member.onBatch(entry.place(), order.batch(), 0, order.batchLength(), next);
+                            member.onBatch(entry.place(), assembler.batch(), 0, assembler.batchLength(), next);
                         }
                     }
                     if (snapshots.nextInt(SNAPSHOT_SPACING) == 0) {
-                        byte[] snapshot = order.save();
-                        order = new ReplicationBatchAssembler();
-                        order.restore(snapshot);
+                        byte[] snapshot = assembler.save();
+                        assembler = new ReplicationBatchAssembler();
+                        assembler.restore(snapshot);
                     }
                     entry = take(next, this);
                 }

@@ -50,13 +50,13 @@ public final class LeaderFollowerPair {
     /**
      * Starts or restarts both nodes.
      *
-     * @param settings for the leader
+     * @param builder for the leader
      * @param same applies the same settings to the follower, which has its own directory
      */
-    public EponaBroker start(BrokerBuilder settings, Path data, BrokerBuilder same, Path sameData) {
+    public EponaBroker start(BrokerBuilder builder, Path data, BrokerBuilder same, Path sameData) {
         leaderData = data;
         followerData = sameData;
-        leader = BrokerNode.start(settings.dataDirectory(data), cluster.node(0), broker -> {});
+        leader = BrokerNode.start(builder.dataDirectory(data), cluster.node(0), broker -> {});
         follower = BrokerNode.start(same.dataDirectory(sameData), cluster.node(1), broker -> {});
         cluster.elect(0);
         await(() -> leader.serving().isPresent() || leader.failure().isPresent(), "node serves");
@@ -148,12 +148,12 @@ public final class LeaderFollowerPair {
     }
 
     private static final class Content implements JournalVisitor {
-        private final JournalEffectDescriber reader = new JournalEffectDescriber(false);
+        private final JournalEffectDescriber describer = new JournalEffectDescriber(false);
         private final JournalContentSummary tally = new JournalContentSummary();
 
         @Override
         public void onRecord(JournalRecordView view) {
-            tally.addAll(reader.describe(view), view);
+            tally.addAll(describer.describe(view), view);
         }
 
         @Override

@@ -48,10 +48,10 @@ public final class MonitoredNodes implements AutoCloseable {
             ManagementHttpServer http = ManagementHttpServer.open(configuration, ConsoleRoutes.routes());
             httpPorts.add(http);
             ports.add(Ports.next());
-            BrokerBuilder settings = BrokerConfigurer.builder(configuration)
+            BrokerBuilder builder = BrokerConfigurer.builder(configuration)
                     .port(ports.get(node))
                     .vmName(http.vmName());
-            nodes.add(BrokerNode.start(settings, cluster.node(node), http::onStarted));
+            nodes.add(BrokerNode.start(builder, cluster.node(node), http::onStarted));
             http.onStarted(nodes.get(node));
         }
         elect(0);

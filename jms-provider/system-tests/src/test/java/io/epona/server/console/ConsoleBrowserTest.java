@@ -92,8 +92,8 @@ class ConsoleBrowserTest {
     @Test
     void shouldShowProblemsOnTheFirstScreen() throws Exception {
         HttpRoute troubled = new HttpRoute("GET", "/api/overview", request -> {
-            BrokerStatusSnapshot view = BrokerStatusSnapshot.of(request.login().admin());
-            return ConsoleBrokerApi.overview(trouble(view));
+            BrokerStatusSnapshot brokerStatusSnapshot = BrokerStatusSnapshot.of(request.connection().admin());
+            return ConsoleBrokerApi.overview(trouble(brokerStatusSnapshot));
         });
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null, troubled).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {

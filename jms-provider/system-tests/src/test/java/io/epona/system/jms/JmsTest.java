@@ -32,10 +32,10 @@ public abstract class JmsTest {
 
     @BeforeEach
     protected void startBroker() throws Exception {
-        BrokerBuilder settings = store(EponaBroker.builder()).port(port).vmName(vmName);
+        BrokerBuilder brokerBuilder = store(EponaBroker.builder()).port(port).vmName(vmName);
         broker = isTwin()
-                ? twin.start(settings, directory, store(EponaBroker.builder()).port(0), directory.resolve("twin"))
-                : settings.start();
+                ? twin.start(brokerBuilder, directory, store(EponaBroker.builder()).port(0), directory.resolve("twin"))
+                : brokerBuilder.start();
     }
 
     private boolean isTwin() {

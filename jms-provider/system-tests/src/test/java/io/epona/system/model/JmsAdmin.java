@@ -52,8 +52,8 @@ final class JmsAdmin implements ModelTestAdminDriver {
         this.clock = clock;
     }
 
-    private static String uri(ModelDestinationName address) {
-        return (address.isTopic() ? "topic://" : "queue://") + address.name();
+    private static String uri(ModelDestinationName modelDestinationName) {
+        return (modelDestinationName.isTopic() ? "topic://" : "queue://") + modelDestinationName.name();
     }
 
     @Override
@@ -161,7 +161,7 @@ final class JmsAdmin implements ModelTestAdminDriver {
                 ZoneId.of("UTC"),
                 uri(schedule.destination()),
                 new String(schedule.body().bytes(), StandardCharsets.UTF_8),
-                schedule.labels().properties())));
+                schedule.properties().properties())));
     }
 
     @Override

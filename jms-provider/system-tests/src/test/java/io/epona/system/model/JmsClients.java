@@ -263,18 +263,18 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public void createTemporary(int client, ModelDestinationName address) {
+    public void createTemporary(int client, ModelDestinationName modelDestinationName) {
         Session session = applications[client].session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         messages.temporaries.put(
-                address,
-                JmsCall.get(() -> address.isTopic() ? session.createTemporaryTopic() : session.createTemporaryQueue()));
+                modelDestinationName,
+                JmsCall.get(() -> modelDestinationName.isTopic() ? session.createTemporaryTopic() : session.createTemporaryQueue()));
     }
 
     @Override
-    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName address) {
-        Destination temporary = messages.temporaries.get(address);
+    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName modelDestinationName) {
+        Destination temporary = messages.temporaries.get(modelDestinationName);
         return JmsCall.attempt(
-                address.isTopic() ? ((TemporaryTopic) temporary)::delete : ((TemporaryQueue) temporary)::delete);
+                modelDestinationName.isTopic() ? ((TemporaryTopic) temporary)::delete : ((TemporaryQueue) temporary)::delete);
     }
 
     @Override

@@ -30,11 +30,11 @@ final class JmsMessages {
     /** The {@code JMSMessageID} of each message that was sent. */
     final Map<String, String> messageIds = new HashMap<>();
 
-    Destination destination(Session session, ModelDestinationName address) throws JMSException {
-        if (address.isTemporary()) {
-            return temporaries.get(address);
+    Destination destination(Session session, ModelDestinationName modelDestinationName) throws JMSException {
+        if (modelDestinationName.isTemporary()) {
+            return temporaries.get(modelDestinationName);
         }
-        return address.isTopic() ? session.createTopic(address.name()) : session.createQueue(address.name());
+        return modelDestinationName.isTopic() ? session.createTopic(modelDestinationName.name()) : session.createQueue(modelDestinationName.name());
     }
 
     private ModelDestinationName address(Destination destination) throws JMSException {
@@ -52,7 +52,7 @@ final class JmsMessages {
         BytesMessage sent = session.createBytesMessage();
         sent.writeBytes(message.body().bytes());
         sent.setStringProperty(ModelMessage.ID, message.id());
-        for (Map.Entry<String, String> property : message.labels().properties().entrySet()) {
+        for (Map.Entry<String, String> property : message.properties().properties().entrySet()) {
             sent.setStringProperty(property.getKey(), property.getValue());
         }
         try (MessageProducer producer = session.createProducer(null)) {

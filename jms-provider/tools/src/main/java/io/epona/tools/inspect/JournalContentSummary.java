@@ -25,7 +25,7 @@ public final class JournalContentSummary {
     private final Long2ObjectHashMap<Location> messages = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<String> deleted = new Long2ObjectHashMap<>();
     private final InDoubtXaBranchTally branches = new InDoubtXaBranchTally();
-    private final LargeTransactionTally pending = new LargeTransactionTally();
+    private final LargeTransactionTally largeTransactions = new LargeTransactionTally();
     private long liveLength;
     private long spilledCount;
     private long unknownCount;
@@ -61,7 +61,7 @@ public final class JournalContentSummary {
             case "MessageAdded", "MessageRelocated" -> addMessage(effect, position, recordLength);
             case "PendingAdded" -> {
                 if (!effect.isSpilled()) {
-                    pending.add(effect, position, recordLength);
+                    largeTransactions.add(effect, position, recordLength);
                 }
             }
             case "PendingCommitted" -> commit(effect);
@@ -123,7 +123,7 @@ public final class JournalContentSummary {
                     .add(targets.get(i));
         }
         long shift = effect.number("shift");
-        routes.forEach((destination, queues) -> pending.take(effect.number("transaction"), destination)
+        routes.forEach((destination, queues) -> largeTransactions.take(effect.number("transaction"), destination)
                 .forEach((place, sent) -> place(shift + place, sent, queues, List.of())));
     }
 
@@ -263,7 +263,7 @@ public final class JournalContentSummary {
     /** The bytes that live messages and in-doubt transactions occupy in the log. */
     public long liveLength() {
         long largeLength =
-                branches.inDoubtLarge().stream().mapToLong(pending::length).sum();
+                branches.inDoubtLarge().stream().mapToLong(largeTransactions::length).sum();
         return liveLength + branches.inDoubtLength() + largeLength;
     }
 

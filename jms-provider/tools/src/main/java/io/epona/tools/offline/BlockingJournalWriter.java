@@ -16,7 +16,7 @@ final class BlockingJournalWriter implements AutoCloseable {
     private static final long STEP_LENGTH = 4L * 1024 * 1024;
     private static final long TIMEOUT_MS = 300_000;
 
-    private final DurabilityWaiter progress = new DurabilityWaiter();
+    private final DurabilityWaiter waiter = new DurabilityWaiter();
     private final Journal journal;
     private final DurabilityLevel level;
     private long stepPosition;
@@ -24,7 +24,7 @@ final class BlockingJournalWriter implements AutoCloseable {
     private BlockingJournalWriter(JournalConfig config, DurabilityLevel level, RecoveredRecordHandler onRecovered)
             throws JournalOpenException {
         this.level = level;
-        journal = SegmentJournal.open(config, onRecovered::onRecord, progress);
+        journal = SegmentJournal.open(config, onRecovered::onRecord, waiter);
         stepPosition = journal.appendPosition();
     }
 
@@ -66,7 +66,7 @@ final class BlockingJournalWriter implements AutoCloseable {
     void sync() throws IOException {
         flush();
         long target = journal.appendPosition();
-        progress.await(journal, target);
+        waiter.await(journal, target);
         stepPosition = target;
     }
 

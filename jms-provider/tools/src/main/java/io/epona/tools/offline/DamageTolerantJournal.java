@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 public final class DamageTolerantJournal implements Closeable {
     private final ReadOnlyJournalInspector inspection;
     private final Path directory;
-    private final DamagedJournalAssembler staging;
+    private final DamagedJournalAssembler assembler;
 
     private DamageTolerantJournal(
-            ReadOnlyJournalInspector inspection, Path directory, DamagedJournalAssembler staging) {
+            ReadOnlyJournalInspector inspection, Path directory, DamagedJournalAssembler assembler) {
         this.inspection = inspection;
         this.directory = directory;
-        this.staging = staging;
+        this.assembler = assembler;
     }
 
     /**
@@ -50,11 +50,11 @@ public final class DamageTolerantJournal implements Closeable {
                 elsewhere == null ? Files.createTempDirectory(prefix) : Files.createTempDirectory(elsewhere, prefix);
         boolean isOpen = false;
         try {
-            DamagedJournalAssembler staging = new DamagedJournalAssembler(directory, stagingDirectory);
-            staging.prepare();
+            DamagedJournalAssembler assembler = new DamagedJournalAssembler(directory, stagingDirectory);
+            assembler.prepare();
             ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(stagingDirectory);
             isOpen = true;
-            return new DamageTolerantJournal(inspection, stagingDirectory, staging);
+            return new DamageTolerantJournal(inspection, stagingDirectory, assembler);
         } finally {
             if (!isOpen) {
                 delete(stagingDirectory);
@@ -82,17 +82,17 @@ public final class DamageTolerantJournal implements Closeable {
 
     /** The damage to the segment files themselves, found before any record is read. */
     public List<JournalDamagedRange> damages() {
-        return staging == null ? List.of() : staging.damages();
+        return assembler == null ? List.of() : assembler.damages();
     }
 
     /** The file names of missing segments, which the inspection sees as empty. */
     public Set<String> missing() {
-        return staging == null ? Set.of() : staging.missing();
+        return assembler == null ? Set.of() : assembler.missing();
     }
 
     @Override
     public void close() throws IOException {
-        if (staging != null) {
+        if (assembler != null) {
             delete(directory);
         }
     }

@@ -100,7 +100,7 @@ final class ImportedDefinitionsWriter {
 
     void writeSchedules(ExportedBrokerState source, long nowMs) {
         for (ScheduleDefinition schedule : plan(source).changed(ScheduleDefinition.class)) {
-            long number = state.publisher().takeNumber();
+            long number = state.router().takeNumber();
             new CronScheduleRecordEncoder(effects)
                     .created(
                             new CronScheduleRecordEncoder.ScheduleFields(

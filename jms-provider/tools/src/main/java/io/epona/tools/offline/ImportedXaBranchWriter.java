@@ -70,7 +70,7 @@ final class ImportedXaBranchWriter {
             return;
         }
         if (branch.transaction == 0) {
-            branch.transaction = state.publisher().takeNumber();
+            branch.transaction = state.router().takeNumber();
         }
         boolean isTemporary = message.destination().isTemporary();
         int destination = isTemporary ? 0 : definitions.destinationNumber(message.destination());
@@ -91,7 +91,7 @@ final class ImportedXaBranchWriter {
     }
 
     private void write(ExportedXaBranch branch) {
-        long number = state.publisher().takeNumber();
+        long number = state.router().takeNumber();
         Sends sent = sends.getOrDefault(branch.xid(), new Sends());
         sent.inMemory.forEach(message -> records.sent(number, message));
         if (sent.transaction != 0) {

@@ -31,7 +31,7 @@ import org.agrona.MutableDirectBuffer;
 public final class JournalRepairCopier implements JournalVisitor, AutoCloseable {
     private final JournalContentSummary content;
     private final LongConsumer onPosition;
-    private final BlockingJournalWriter output;
+    private final BlockingJournalWriter writer;
     private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> leftOut = new HashSet<>();
@@ -53,8 +53,8 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         JournalConfig config = JournalConfig.builder(directory)
                 .clock(() -> Instant.ofEpochMilli(timestampMs))
                 .build();
-        output = BlockingJournalWriter.openSyncedOnClose(config);
-        effects.open(output.journal());
+        writer = BlockingJournalWriter.openSyncedOnClose(config);
+        effects.open(writer.journal());
     }
 
     /** Reconstructs the missing creation records of queues that have messages. Call before the first record. */
@@ -132,16 +132,16 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
             return;
         }
         if (!isInGroup && view.timestampMs() != timestampMs) {
-            output.flush();
+            writer.flush();
             timestampMs = view.timestampMs();
         }
-        Journal journal = output.journal();
+        Journal journal = writer.journal();
         MutableDirectBuffer buffer = journal.claim(view.type(), view.version(), view.length());
         buffer.putBytes(journal.claimOffset(), view.buffer(), view.offset(), view.length());
         journal.commit(view.endsGroup());
         recordCount++;
         isInGroup = !view.endsGroup();
-        if (!isInGroup && output.isSyncDue()) {
+        if (!isInGroup && writer.isSyncDue()) {
             sync();
         }
         onPosition.accept(view.position());
@@ -158,7 +158,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
 
     private void sync() {
         try {
-            output.sync();
+            writer.sync();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the copy", e);
         }
@@ -172,6 +172,6 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     /** Syncs and closes the copy. */
     @Override
     public void close() {
-        output.close();
+        writer.close();
     }
 }

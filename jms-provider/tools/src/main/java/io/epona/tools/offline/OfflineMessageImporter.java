@@ -54,7 +54,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** The queues that have received the previous message, under its number. */
     private final IntHashSet previousQueues = new IntHashSet();
 
-    private final BlockingJournalWriter output;
+    private final BlockingJournalWriter writer;
     private final long nowMs;
     private final boolean isNew;
     private ExportedBrokerState exported = new ExportedBrokerState();
@@ -68,7 +68,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private OfflineMessageImporter(Path directory, long nowMs) throws JournalOpenException {
         this.nowMs = nowMs;
         BrokerRecovery recovery = new BrokerRecovery(state);
-        output = BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> {
+        writer = BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> {
             try {
                 recovery.onRecord(view);
             } catch (IllegalStateException | IndexOutOfBoundsException e) {
@@ -76,9 +76,9 @@ public final class OfflineMessageImporter implements AutoCloseable {
             }
         });
         recovery.unknownQueues().forEach(queue -> state.destinations().resumeAfter(queue.number()));
-        state.publisher().resumeAfter(state.history().lastRecovered());
-        isNew = state.publisher().lastNumber() == 0 && state.destinations().lastNumber() == 0;
-        effects.open(output.journal());
+        state.router().resumeAfter(state.history().lastRecovered());
+        isNew = state.router().lastNumber() == 0 && state.destinations().lastNumber() == 0;
+        effects.open(writer.journal());
     }
 
     /**
@@ -116,7 +116,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
         // The progress is a message number, which is meaningless among renumbered messages or another history.
         for (ExportedBrokerState.CatchUp catchUp : source.catchUps()) {
             if (catchUp.subscription().find(state.destinations()) != null
-                    || state.publisher().lastNumber() >= Math.min(firstNumber, catchUp.number()) && !isNew) {
+                    || state.router().lastNumber() >= Math.min(firstNumber, catchUp.number()) && !isNew) {
                 conflicts.add(
                         "subscription=" + catchUp.subscription().subscription().name()
                                 + " (it is reading history, which only a new journal can continue)");
@@ -129,7 +129,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     public void begin(ExportedBrokerState source) throws InvalidImportException {
         exported = source;
         if (isNew || !source.definitions().isEmpty()) {
-            effects.format().activate(EffectsSchemaVersions.SUPPORTED, effects);
+            effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
         }
         definitions.writeDestinations(source);
         branches.begin(source);
@@ -145,7 +145,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
      */
     public boolean add(ImportedMessage message) throws InvalidImportException, IOException {
         if (message.headers().isCompressed()) {
-            effects.format().activate(EffectsSchemaVersions.COMPRESSION, effects);
+            effects.versions().activate(EffectsSchemaVersions.COMPRESSION, effects);
         }
         if (message.branch() != null) {
             state.numbers().advanceTo(nowMs);
@@ -156,7 +156,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
             append(message);
         }
         appendedCount++;
-        if (output.isSyncDue()) {
+        if (writer.isSyncDue()) {
             sync();
         }
         return true;
@@ -185,8 +185,8 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private long nextNumber(long sourceNumber) {
         long nowUs = TimeUnit.MILLISECONDS.toMicros(nowMs);
         boolean isTime = sourceNumber >= MIN_ARRIVAL_US && sourceNumber <= nowUs + MAX_CLOCK_SKEW_US;
-        state.publisher().resumeAfter(isTime ? sourceNumber - 1 : nowUs);
-        long number = state.publisher().takeNumber();
+        state.router().resumeAfter(isTime ? sourceNumber - 1 : nowUs);
+        long number = state.router().takeNumber();
         renumberedCount += sourceNumber != 0 && number != sourceNumber ? 1 : 0;
         return number;
     }
@@ -194,7 +194,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** Writes one record group, so that a crash cannot separate a message from its delivery counts and due times. */
     private void appendOriginal(ImportedMessage message, StoredMessage stored) {
         long rescheduledMs = message.history().rescheduledMs();
-        if (rescheduledMs != ImportedMessage.AS_SENT && effects.format().allows(HistoryRecordEncoder.VERSION)) {
+        if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
             new HistoryRecordEncoder(effects)
                     .rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs}, false);
         }
@@ -240,7 +240,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
 
     /** Waits until all added messages are durable. */
     public void sync() throws IOException {
-        output.sync();
+        writer.sync();
         durableCount = appendedCount;
     }
 
@@ -257,7 +257,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** Syncs the added messages and releases the journal. */
     @Override
     public void close() {
-        output.close();
+        writer.close();
         durableCount = appendedCount;
     }
 }

@@ -18,13 +18,13 @@ public record DurableSubscriptionDefinition(
         SubscriptionKey key, DestinationUri topic, String selector, boolean isShared, boolean isNoLocal)
         implements BrokerDefinition {
     public static DurableSubscriptionDefinition of(DurableSubscription subscription) {
-        SubscriptionDefinition terms = subscription.terms();
+        SubscriptionDefinition subscriptionDefinition = subscription.definition();
         return new DurableSubscriptionDefinition(
                 subscription.key(),
-                DestinationUri.topic(terms.topic().name()),
-                SelectorTextParser.text(terms.selector()),
-                terms.isShared(),
-                terms.isNoLocal());
+                DestinationUri.topic(subscriptionDefinition.topic().name()),
+                SelectorTextParser.text(subscriptionDefinition.selector()),
+                subscriptionDefinition.isShared(),
+                subscriptionDefinition.isNoLocal());
     }
 
     /** Reads a definition, and rejects options that no client could open it with. */

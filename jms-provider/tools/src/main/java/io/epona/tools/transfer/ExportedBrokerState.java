@@ -45,12 +45,12 @@ public final class ExportedBrokerState {
         definitions = BrokerDefinitions.of(state, isSelected);
         for (String name : definitions.schedules().keySet()) {
             long number = state.schedules().find(name).number();
-            firedUntilMs.put(name, state.producers().lastSequence(number));
+            firedUntilMs.put(name, state.duplicateDetector().lastSequence(number));
         }
         for (SubscriptionKey key : definitions.subscriptions().keySet()) {
             MessageQueue queue = state.destinations().subscription(key).queue();
             for (SubscriptionCatchUpProgress progress : SubscriptionCatchUpProgress.values()) {
-                long number = state.producers().lastSequence(progress.producerOf(queue));
+                long number = state.duplicateDetector().lastSequence(progress.producerOf(queue));
                 if (number != 0) {
                     catchUps.add(new CatchUp(QueueReference.of(queue), progress, number));
                 }
@@ -64,13 +64,13 @@ public final class ExportedBrokerState {
             outcomes.add(new ExportedXaOutcome(entry.xid(), entry.outcome(), entry.completedMs()));
         }
         state.history().archive().all().forEach(state.history().gaps()::noteTruncation);
-        Set<Long> ids = new TreeSet<>(state.producers().producerIds());
+        Set<Long> ids = new TreeSet<>(state.duplicateDetector().producerIds());
         // These are exported by name, because an import assigns new numbers.
         state.schedules().all().forEach(schedule -> ids.remove(schedule.number()));
         ids.removeIf(SubscriptionCatchUpProgress::isProducer);
         for (long id : ids) {
             producers.add(new ExportedProducer(
-                    id, state.producers().lastSequence(id), state.producers().rejections(id)));
+                    id, state.duplicateDetector().lastSequence(id), state.duplicateDetector().rejections(id)));
         }
         for (MessageQueue queue : state.destinations().durableQueues()) {
             for (Object holder : queue.awaitedHolders().all()) {

@@ -23,7 +23,7 @@ public final class ExportedMessageIterator {
     private final Predicate<DestinationUri> isSelected;
     private final boolean isSplitByTopic;
     private final long nowMs;
-    private final LargeTransactionIterator walk;
+    private final LargeTransactionIterator iterator;
     private final List<QueueEntry> entries = new ArrayList<>();
     private boolean hasNext;
     private long number;
@@ -55,7 +55,7 @@ public final class ExportedMessageIterator {
         queues.addAll(source.unnamedQueues());
         queues.add(history);
         // That iterator merges any queues by message number.
-        walk = new LargeTransactionIterator(queues.stream()
+        iterator = new LargeTransactionIterator(queues.stream()
                 .map(queue -> new LargeTransaction.DestinationSends(0, queue.number(), null, queue))
                 .toList());
         step();
@@ -63,19 +63,19 @@ public final class ExportedMessageIterator {
 
     private void step() {
         do {
-            hasNext = walk.next();
-        } while (hasNext && walk.chunk().isGone(walk.index()));
+            hasNext = iterator.next();
+        } while (hasNext && iterator.chunk().isGone(iterator.index()));
     }
 
     /** Advances to the next message, and returns false if there is none. */
     public boolean next() {
         entries.clear();
-        while (hasNext && (entries.isEmpty() || walk.chunk().number(walk.index()) == number)) {
-            QueueEntryChunk chunk = walk.chunk();
-            int index = walk.index();
+        while (hasNext && (entries.isEmpty() || iterator.chunk().number(iterator.index()) == number)) {
+            QueueEntryChunk chunk = iterator.chunk();
+            int index = iterator.index();
             number = chunk.number(index);
             entries.add(new QueueEntry(
-                    walk.part().messages(), chunk.position(index), chunk.deliveryCount(index), chunk.dueMs(index)));
+                    iterator.sends().messages(), chunk.position(index), chunk.deliveryCount(index), chunk.dueMs(index)));
             step();
         }
         return !entries.isEmpty();

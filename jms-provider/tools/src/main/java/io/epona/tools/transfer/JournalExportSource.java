@@ -65,7 +65,7 @@ public final class JournalExportSource {
 
     /** Whether the log may retain consumed messages without recording for which destinations. */
     public boolean mayHaveUnknownRetention() {
-        return hasRemovals && !state.effects().format().allows(HistoryArchiveRecordEncoder.VERSION);
+        return hasRemovals && !state.effects().versions().allows(HistoryArchiveRecordEncoder.VERSION);
     }
 
     /** The queues and subscriptions that have messages, but whose creation record is lost. */

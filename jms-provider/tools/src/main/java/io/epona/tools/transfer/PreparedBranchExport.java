@@ -29,11 +29,11 @@ public final class PreparedBranchExport {
      */
     public boolean forEachSent(OfflineMessageReader reader, Consumer<Map<String, Object>> messages) throws IOException {
         branch.work().forEachSent((message, send) -> messages.accept(entry(reader.decode(message), false)));
-        for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
-            LargeTransactionIterator walk =
-                    new LargeTransactionIterator(large.transaction().parts());
-            while (walk.next()) {
-                Map<String, Object> message = reader.message(0, walk.chunk().position(walk.index()));
+        for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
+            LargeTransactionIterator iterator =
+                    new LargeTransactionIterator(spilled.transaction().parts());
+            while (iterator.next()) {
+                Map<String, Object> message = reader.message(0, iterator.chunk().position(iterator.index()));
                 if (message == null) {
                     return false;
                 }

@@ -65,8 +65,8 @@ class OfflineMessageImporterTest {
 
     private void append(int type, int version, int length) throws Exception {
         JournalConfig config = JournalConfig.builder(directory).build();
-        try (BlockingJournalWriter output = BlockingJournalWriter.open(config, view -> {})) {
-            Journal journal = output.journal();
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
+            Journal journal = writer.journal();
             MutableDirectBuffer buffer = journal.claim(type, version, length);
             if (type == NumbersGivenEncoder.TEMPLATE_ID) {
                 new NumbersGivenEncoder()
@@ -164,9 +164,9 @@ class OfflineMessageImporterTest {
     @Test
     void shouldDescribeAScheduleThatHasProperties() throws Exception {
         JournalConfig config = JournalConfig.builder(directory).build();
-        try (BlockingJournalWriter output = BlockingJournalWriter.open(config, view -> {})) {
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
             JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
-            effects.open(output.journal());
+            effects.open(writer.journal());
             Map<String, String> properties = Map.of("region", "north", "kind", "daily");
             new CronScheduleRecordEncoder(effects)
                     .created(
@@ -185,10 +185,10 @@ class OfflineMessageImporterTest {
         assertEquals(List.of(new JournalEffectDescription("ScheduleCreated", fields)), found);
     }
 
-    private record Tally(JournalContentSummary content, JournalEffectDescriber reader) implements JournalVisitor {
+    private record Tally(JournalContentSummary content, JournalEffectDescriber journalEffectDescriber) implements JournalVisitor {
         @Override
         public void onRecord(JournalRecordView view) {
-            content.addAll(reader.describe(view), view);
+            content.addAll(journalEffectDescriber.describe(view), view);
         }
 
         @Override

@@ -43,7 +43,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
             throws Exception {
         Connection connection = producerConnections.call();
         connection.setExceptionListener(onFailure::accept);
-        boolean isTransacted = context.workload().sending().batch() > 0;
+        boolean isTransacted = context.workload().producerSettings().batch() > 0;
         Session session =
                 session(context, connection, isTransacted ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
         Destination[] destinations =

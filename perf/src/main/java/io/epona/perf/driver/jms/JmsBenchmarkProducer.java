@@ -37,8 +37,8 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
         transaction = BenchmarkTransaction.of(session);
         plan = new BenchmarkMessagePlan(workload);
         producer = session.createProducer(destinations.length == 1 ? destinations[0] : null);
-        deliveryMode = workload.sending().isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
-        customers = workload.content().customers();
+        deliveryMode = workload.producerSettings().isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
+        customers = workload.messageSettings().customers();
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.agrona.concurrent.EpochClock;
 public final class BackupRequestHandler {
     private static final long SYNC_POLL_MS = 5;
 
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
@@ -31,13 +31,13 @@ public final class BackupRequestHandler {
 
     private int pendingReadCount;
 
-    public BackupRequestHandler(IndexedJournal log, boolean isDurable, BrokerEventLoop loop, EpochClock clock) {
-        this.log = log;
-        this.journal = log.journal();
+    public BackupRequestHandler(IndexedJournal indexedJournal, boolean isDurable, BrokerEventLoop loop, EpochClock clock) {
+        this.indexedJournal = indexedJournal;
+        this.journal = indexedJournal.journal();
         this.isDurable = isDurable;
         this.loop = loop;
         this.clock = clock;
-        this.leases = new SnapshotLeases(log.pins(), loop);
+        this.leases = new SnapshotLeases(indexedJournal.pins(), loop);
     }
 
     /**
@@ -45,12 +45,12 @@ public final class BackupRequestHandler {
      * dropped may have their only copies in between.
      */
     public void begin(AdminRequest request) throws RequestRejectedException {
-        request.permissions().requireBackup();
+        request.authorizer().requireBackup();
         if (!isDurable) {
             throw rejection("broker keeps its messages in memory, so there is nothing to back up");
         }
         SnapshotLeases.Lease lease = leases.add(journal.oldestPosition(), journal.appendPosition());
-        request.permissions().audit("backup started", "bytes", lease.end() - lease.start());
+        request.authorizer().audit("backup started", "bytes", lease.end() - lease.start());
         respondWhenSynced(request, lease, clock.time());
     }
 
@@ -70,12 +70,12 @@ public final class BackupRequestHandler {
                     : journal.records(journal.oldestPosition()).journalId();
             BackupSnapshot snapshot =
                     new BackupSnapshot(lease.id(), isClustered, origin, lease.start(), lease.end(), timeMs);
-            request.respond(peer -> AdminResponseEncoder.backupBegun(peer, request.number(), snapshot));
+            request.respond(socket -> AdminResponseEncoder.backupBegun(socket, request.number(), snapshot));
         }
     }
 
     public void read(AdminRequest request, BackupRange range) throws RequestRejectedException {
-        request.permissions().requireBackup();
+        request.authorizer().requireBackup();
         SnapshotLeases.Lease lease = leases.require(range.snapshot());
         long position = range.position();
         if (position < lease.start() || position >= lease.end() || range.maxLength() < 0) {
@@ -108,22 +108,22 @@ public final class BackupRequestHandler {
         } else if (failure != null) {
             request.reject(rejection("broker cannot read its journal: position=" + position + " cause=" + failure));
         } else {
-            request.respond(peer -> AdminResponseEncoder.backupRead(peer, request.number(), chunk));
+            request.respond(socket -> AdminResponseEncoder.backupRead(socket, request.number(), chunk));
         }
     }
 
     public void end(AdminRequest request, long snapshot) throws RequestRejectedException {
-        request.permissions().requireBackup();
+        request.authorizer().requireBackup();
         if (leases.remove(snapshot)) {
-            request.permissions().audit("backup ended");
+            request.authorizer().audit("backup ended");
         }
         request.done();
     }
 
     /** A time in the future would silence the alert for the age of the last backup. */
     public void complete(AdminRequest request, long timeMs) throws RequestRejectedException {
-        request.permissions().requireBackup();
-        log.onBackedUp(Math.min(timeMs, clock.time()));
+        request.authorizer().requireBackup();
+        indexedJournal.onBackedUp(Math.min(timeMs, clock.time()));
         request.done();
     }
 

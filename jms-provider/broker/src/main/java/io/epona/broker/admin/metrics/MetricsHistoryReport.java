@@ -33,7 +33,7 @@ public final class MetricsHistoryReport implements Report {
     public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         PermissionScope scope = about.isEmpty() ? PermissionScope.BROKER : Report.scope(about);
         if (!page.shows(scope)) {
-            page.viewer().require(Permission.ADMINISTER, scope);
+            page.authorizer().require(Permission.ADMINISTER, scope);
         }
         if (!sampler.isStarted()) {
             return;

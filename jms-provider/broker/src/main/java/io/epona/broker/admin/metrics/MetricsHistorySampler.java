@@ -107,7 +107,7 @@ public final class MetricsHistorySampler {
     private TrafficCounters totals(long messages) {
         long removed = deliveries.removal().removedCount();
         return new TrafficCounters(
-                state.publisher().publishedCount(),
+                state.router().publishedCount(),
                 deliveries.statistics().all().acknowledged(removed),
                 messages);
     }

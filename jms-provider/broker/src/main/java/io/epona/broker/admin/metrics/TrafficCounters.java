@@ -13,18 +13,18 @@ import io.epona.broker.message.queue.QueueStatistics;
  * @param messages the current depth
  */
 record TrafficCounters(long received, long acknowledged, long messages) {
-    static TrafficCounters of(MessageQueue queue, DeliveryStatistics traffic) {
+    static TrafficCounters of(MessageQueue queue, DeliveryStatistics statistics) {
         QueueStatistics figures = QueueStatistics.of(queue);
         return new TrafficCounters(
-                figures.added(), traffic.of(queue).acknowledged(figures.removed()), figures.messages());
+                figures.added(), statistics.of(queue).acknowledged(figures.removed()), figures.messages());
     }
 
     /** Acknowledgements and depth are the sums over the topic's subscriptions. */
-    static TrafficCounters of(Topic topic, DeliveryStatistics traffic) {
-        long acknowledged = traffic.ofEnded(topic.name()).acknowledged(0);
+    static TrafficCounters of(Topic topic, DeliveryStatistics statistics) {
+        long acknowledged = statistics.ofEnded(topic.name()).acknowledged(0);
         long messages = 0;
         for (MessageQueue subscription : topic.ownSubscriptions()) {
-            TrafficCounters counters = of(subscription, traffic);
+            TrafficCounters counters = of(subscription, statistics);
             acknowledged += counters.acknowledged;
             messages += counters.messages;
         }

@@ -73,7 +73,7 @@ final class BrokerStatusReport implements Report {
     private final BrokerCoreSettings settings;
     private final ConnectionRegistry connections;
     private final AccessControl access;
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final EpochClock clock;
     private final long startedMs;
@@ -83,7 +83,7 @@ final class BrokerStatusReport implements Report {
             DeliveryScheduler deliveries,
             FlowControl flow,
             ConnectionRegistry connections,
-            IndexedJournal log,
+            IndexedJournal indexedJournal,
             BrokerCoreSettings settings,
             AccessControl access,
             EpochClock clock) {
@@ -93,8 +93,8 @@ final class BrokerStatusReport implements Report {
         this.settings = settings;
         this.access = access;
         this.connections = connections;
-        this.log = log;
-        this.journal = log.journal();
+        this.indexedJournal = indexedJournal;
+        this.journal = indexedJournal.journal();
         this.clock = clock;
         this.startedMs = clock.time();
     }
@@ -120,7 +120,7 @@ final class BrokerStatusReport implements Report {
         BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
         MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
-        PendingCorruptionReports damage = state.damage();
+        PendingCorruptionReports corruption = state.corruption();
         page.add(
                 startedMs,
                 nowMs,
@@ -130,7 +130,7 @@ final class BrokerStatusReport implements Report {
                 (long) connections.sessionCount(),
                 (long) connections.consumerCount(),
                 (long) flow.waitingCount(),
-                state.publisher().publishedCount(),
+                state.router().publishedCount(),
                 exits.acknowledged(deliveries.removal().removedCount()),
                 exits.redelivered(),
                 exits.deadLettered(),
@@ -151,18 +151,18 @@ final class BrokerStatusReport implements Report {
                 isDurable ? journal.segmentLength() : 0L,
                 isDurable ? journal.usableSpace() : 0L,
                 journal.isFull(),
-                (long) state.effects().format().active(),
+                (long) state.effects().versions().active(),
                 (long) EffectsSchemaVersions.SUPPORTED,
                 journal.syncTimes().sumNs(),
                 connections.failedRequestCount(),
                 exits.evicted(),
                 quarantine == null ? 0L : quarantine.messageCount(),
-                damage.damagedRecords(),
+                corruption.damagedRecords(),
                 deliveries.statistics().damagedInTransit(),
-                damage.scrubbedBytes(),
-                damage.lastScrubMs(),
+                corruption.scrubbedBytes(),
+                corruption.lastScrubMs(),
                 access.reloadError(),
                 access.users().suspectDenial(),
-                log.lastBackupMs());
+                indexedJournal.lastBackupMs());
     }
 }

@@ -51,21 +51,21 @@ final class DelayedMessageReport implements Report {
             throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
         MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
-        if (queue == null || !page.viewer().mayReadMessages(scope)) {
+        if (queue == null || !page.authorizer().mayReadMessages(scope)) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + about);
         }
         int top = MessageQueue.PRIORITIES - 1;
         long number = after & (1L << NUMBER_BITS) - 1;
-        QueueIterator walk = new QueueIterator(queue, Long.MAX_VALUE, top - (int) (after >>> NUMBER_BITS), number);
+        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, top - (int) (after >>> NUMBER_BITS), number);
         QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
-        while (!page.isFull() && queue.delayedCount() > 0 && walk.next(budget)) {
-            if (walk.chunk().dueMs(walk.index()) != 0) {
-                add(page, walk.chunk(), walk.index());
+        while (!page.isFull() && queue.delayedCount() > 0 && iterator.next(budget)) {
+            if (iterator.chunk().dueMs(iterator.index()) != 0) {
+                add(page, iterator.chunk(), iterator.index());
             }
         }
-        if (!walk.isAtEnd() && queue.delayedCount() > 0) {
-            page.continueAfter((long) (top - walk.priority()) << NUMBER_BITS | walk.number());
+        if (!iterator.isAtEnd() && queue.delayedCount() > 0) {
+            page.continueAfter((long) (top - iterator.priority()) << NUMBER_BITS | iterator.number());
         }
     }
 

@@ -54,20 +54,20 @@ final class DestinationReport implements Report {
 
     private final DestinationRegistry destinations;
     private final DestinationPolicyResolver policies;
-    private final DeliveryStatistics traffic;
+    private final DeliveryStatistics statistics;
     private final HistoryArchive archive;
     private final EpochClock clock;
 
     DestinationReport(
             DestinationRegistry destinations,
             DestinationPolicyResolver policies,
-            DeliveryStatistics traffic,
+            DeliveryStatistics statistics,
             HistoryArchive archive,
             EpochClock clock) {
         this.archive = archive;
         this.destinations = destinations;
         this.policies = policies;
-        this.traffic = traffic;
+        this.statistics = statistics;
         this.clock = clock;
     }
 
@@ -121,7 +121,7 @@ final class DestinationReport implements Report {
 
     private void add(ReportPageBuilder page, MessageQueue queue) {
         QueueStatistics figures = QueueStatistics.of(queue);
-        DequeueCounters exits = traffic.of(queue);
+        DequeueCounters exits = statistics.of(queue);
         DestinationProperties properties = policies.properties(queue.name(), false);
         DestinationLimits limits = policies.limits(queue.name(), false);
         page.add(
@@ -130,7 +130,7 @@ final class DestinationReport implements Report {
                 figures.bytes(),
                 figures.inFlight(),
                 figures.delayed(),
-                figures.oldestAgeMs(clock.time(), destinations.targets().ages()),
+                figures.oldestAgeMs(clock.time(), destinations.sendDestinations().ages()),
                 figures.consumers(),
                 0L,
                 figures.added(),
@@ -154,7 +154,7 @@ final class DestinationReport implements Report {
         QueueStatistics figures = QueueStatistics.NONE;
         DestinationProperties properties = policies.properties(topic.name(), true);
         DestinationLimits limits = policies.limits(topic.name(), true);
-        DequeueCounters ended = traffic.ofEnded(topic.name());
+        DequeueCounters ended = statistics.ofEnded(topic.name());
         long acknowledged = ended.acknowledged(0);
         long redelivered = ended.redelivered();
         long deadLettered = ended.deadLettered();
@@ -162,7 +162,7 @@ final class DestinationReport implements Report {
         long expired = ended.expired();
         for (int i = 0; i < subscriptions.size(); i++) {
             QueueStatistics each = QueueStatistics.of(subscriptions.get(i));
-            DequeueCounters exits = traffic.of(subscriptions.get(i));
+            DequeueCounters exits = statistics.of(subscriptions.get(i));
             figures = figures.plus(each);
             acknowledged += exits.acknowledged(each.removed());
             redelivered += exits.redelivered();
@@ -176,7 +176,7 @@ final class DestinationReport implements Report {
                 figures.bytes(),
                 figures.inFlight(),
                 figures.delayed(),
-                figures.oldestAgeMs(clock.time(), destinations.targets().ages()),
+                figures.oldestAgeMs(clock.time(), destinations.sendDestinations().ages()),
                 figures.consumers(),
                 (long) subscriptions.size(),
                 topic.publishedCount(),
@@ -204,6 +204,6 @@ final class DestinationReport implements Report {
         return retained.sizes()
                 .bytesAfter(retained.sizes()
                         .expiredUpTo(
-                                retention, clock.time(), destinations.targets().ages()));
+                                retention, clock.time(), destinations.sendDestinations().ages()));
     }
 }

@@ -87,7 +87,7 @@ final class DurableSubscriptionReport implements Report {
         String name = about.substring(TOPIC_SCHEME.length());
         Topic topic = destinations.findTopic(name);
         if (!page.shows(PermissionScope.topic(name))) {
-            page.viewer().require(Permission.ADMINISTER, PermissionScope.topic(name));
+            page.authorizer().require(Permission.ADMINISTER, PermissionScope.topic(name));
         } else if (topic == null) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such topic: name=" + name);
         }
@@ -110,15 +110,15 @@ final class DurableSubscriptionReport implements Report {
                 subscription.topic().name(),
                 subscription.key().clientId(),
                 subscription.key().name(),
-                SelectorTextParser.text(subscription.terms().selector()),
-                subscription.terms().isShared(),
-                subscription.terms().isNoLocal(),
+                SelectorTextParser.text(subscription.definition().selector()),
+                subscription.definition().isShared(),
+                subscription.definition().isNoLocal(),
                 backlog.consumers(),
                 backlog.messages(),
                 backlog.bytes(),
                 backlog.inFlight(),
                 backlog.delayed(),
-                backlog.oldestAgeMs(clock.time(), destinations.targets().ages()),
+                backlog.oldestAgeMs(clock.time(), destinations.sendDestinations().ages()),
                 catchUp.isReadingHistory(subscription.queue()));
     }
 }

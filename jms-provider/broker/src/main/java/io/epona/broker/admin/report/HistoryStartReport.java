@@ -71,11 +71,11 @@ final class HistoryStartReport implements Report {
     private SendDestination find(PermissionScope scope) {
         if (scope.kind() == PermissionScope.Kind.QUEUE) {
             MessageQueue queue = destinations.findQueue(scope.name());
-            return queue == null ? null : destinations.targets().of(queue);
+            return queue == null ? null : destinations.sendDestinations().of(queue);
         }
         Topic topic = destinations.findTopic(scope.name());
         return topic == null || topic.isPattern()
                 ? null
-                : destinations.targets().of(topic);
+                : destinations.sendDestinations().of(topic);
     }
 }

@@ -36,8 +36,8 @@ final class MessageHistoryReport implements Report {
     private static final Pattern ARGUMENT =
             Pattern.compile("(?:\"((?:[^\"]++|\"\")*+)\"|([^ ]+)) ([^ ]+) ([^ ]+)(?: (.*))?", Pattern.DOTALL);
 
-    private final SentMessageRouter publisher;
-    private final IndexedJournal log;
+    private final SentMessageRouter router;
+    private final IndexedJournal journal;
     private final MessageHistoryMetadata history;
     private final MessageAges ages;
     private final boolean isDurable;
@@ -46,20 +46,20 @@ final class MessageHistoryReport implements Report {
 
     /** @param isDurable whether there is a log on disk */
     MessageHistoryReport(
-            SentMessageRouter publisher,
-            IndexedJournal log,
+            SentMessageRouter router,
+            IndexedJournal journal,
             MessageHistoryMetadata history,
             MessageAges ages,
             boolean isDurable) {
         this.ages = ages;
         this.history = history;
-        this.publisher = publisher;
-        this.log = log;
+        this.router = router;
+        this.journal = journal;
         this.isDurable = isDurable;
     }
 
     /** @param destination null for all destinations */
-    private record Search(PermissionScope destination, long last, MessageSelector selector, StoredMessageSearch past) {}
+    private record Search(PermissionScope destination, long last, MessageSelector selector, StoredMessageSearch storedMessageSearch) {}
 
     @Override
     public List<String> columns() {
@@ -74,19 +74,19 @@ final class MessageHistoryReport implements Report {
     @Override
     public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
         Search search = after == 0 ? begin(about) : searches.take(after);
-        if (search == null || search.past().isLost()) {
+        if (search == null || search.storedMessageSearch().isLost()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
         }
         try {
-            search.past().refill(PIECE_LENGTH);
-            while (!page.isFull() && search.past().next(search.last())) {
+            search.storedMessageSearch().refill(PIECE_LENGTH);
+            while (!page.isFull() && search.storedMessageSearch().next(search.last())) {
                 add(page, search);
             }
         } catch (JournalFailedException e) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }
-        if (!search.past().isAtEnd()) {
+        if (!search.storedMessageSearch().isAtEnd()) {
             page.continueAfter(searches.keep(search));
         }
     }
@@ -106,14 +106,14 @@ final class MessageHistoryReport implements Report {
             long after = Math.max(1, ages.lastNumberBefore(Long.parseLong(words.group(3))));
             long toMs = Long.parseLong(words.group(4));
             MessageSelector selector = SelectorTextParser.parse(Objects.requireNonNullElse(words.group(5), ""));
-            StoredMessageSearch past = new StoredMessageSearch(
-                    log,
+            StoredMessageSearch storedMessageSearch = new StoredMessageSearch(
+                    journal,
                     history,
                     after,
                     after,
-                    log.queryFor(selector),
+                    journal.queryFor(selector),
                     each -> destination == null || destination.equals(scopeOf(each)));
-            return new Search(destination, toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs), selector, past);
+            return new Search(destination, toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs), selector, storedMessageSearch);
         } catch (IllegalArgumentException e) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
@@ -126,7 +126,7 @@ final class MessageHistoryReport implements Report {
     }
 
     private void add(ReportPageBuilder page, Search search) {
-        StoredMessage message = search.past().message();
+        StoredMessage message = search.storedMessageSearch().message();
         MessageSelector selector = search.selector();
         if (selector != null && !selector.matches(message.buffer(), message.offset(), message.length())) {
             return;
@@ -135,13 +135,13 @@ final class MessageHistoryReport implements Report {
         String name = encoded.text(MessagePart.DESTINATION);
         PermissionScope destination = encoded.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
         boolean isMeant = (search.destination() == null || search.destination().equals(destination))
-                && page.viewer().mayReadMessages(destination);
-        String state = isMeant ? state(search.past(), message) : null;
+                && page.authorizer().mayReadMessages(destination);
+        String state = isMeant ? state(search.storedMessageSearch(), message) : null;
         if (state != null) {
             page.add(
                     encoded.text(MessagePart.MESSAGE_ID),
                     destination.toString(),
-                    ages.arrivalMs(search.past().found()),
+                    ages.arrivalMs(search.storedMessageSearch().found()),
                     state,
                     (long) message.length(),
                     (long) encoded.priority(),
@@ -155,12 +155,12 @@ final class MessageHistoryReport implements Report {
      * Returns the message's state in the queue or subscription that lags most; null if the scan will meet the message
      * again.
      */
-    private String state(StoredMessageSearch past, StoredMessage message) {
+    private String state(StoredMessageSearch storedMessageSearch, StoredMessage message) {
         String[] state = {"gone"};
         boolean[] comesAgain = {false};
-        for (MessageQueue queue : publisher.queuesOf(message)) {
-            queue.visit(past.found(), encoded.priority(), (chunk, index) -> {
-                comesAgain[0] |= past.isRepeatedAt(chunk.position(index));
+        for (MessageQueue queue : router.queuesOf(message)) {
+            queue.visit(storedMessageSearch.found(), encoded.priority(), (chunk, index) -> {
+                comesAgain[0] |= storedMessageSearch.isRepeatedAt(chunk.position(index));
                 if (chunk.dueMs(index) != 0) {
                     state[0] = "delayed";
                 } else if (!chunk.isInFlight(index)) {

@@ -20,7 +20,7 @@ final class MessageTraceReport implements Report {
 
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final MessageHistoryMetadata history;
     private final boolean isDurable;
     private final PagedSearchCache<MessageTracer> searches = new PagedSearchCache<>();
@@ -29,13 +29,13 @@ final class MessageTraceReport implements Report {
     MessageTraceReport(
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
-            IndexedJournal log,
+            IndexedJournal journal,
             MessageHistoryMetadata history,
             boolean isDurable) {
         this.history = history;
         this.destinations = destinations;
         this.deliveries = deliveries;
-        this.log = log;
+        this.journal = journal;
         this.isDurable = isDurable;
     }
 
@@ -50,7 +50,7 @@ final class MessageTraceReport implements Report {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         MessageTracer trace =
-                after == 0 ? new MessageTracer(log, history, destinations, deliveries, about) : searches.take(after);
+                after == 0 ? new MessageTracer(journal, history, destinations, deliveries, about) : searches.take(after);
         if (trace == null || trace.isLost()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);

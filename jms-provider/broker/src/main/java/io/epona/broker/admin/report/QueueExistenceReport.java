@@ -30,7 +30,7 @@ final class QueueExistenceReport implements Report {
     @Override
     public void fill(ReportPageBuilder page, String name, long after) throws RequestRejectedException {
         PermissionScope queue = PermissionScope.queue(name);
-        page.viewer().require(Permission.BROWSE, queue);
+        page.authorizer().require(Permission.BROWSE, queue);
         if (destinations.findQueue(name) == null) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
         }

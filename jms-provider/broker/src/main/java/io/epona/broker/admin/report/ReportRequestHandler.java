@@ -44,7 +44,7 @@ public final class ReportRequestHandler {
             ConnectionRegistry connections,
             DestinationPolicyResolver policies,
             CronScheduler scheduler,
-            IndexedJournal log,
+            IndexedJournal journal,
             SubscriptionCatchUpCoordinator catchUp,
             ClusterLeaderControl leadership,
             BrokerCoreSettings settings,
@@ -54,9 +54,9 @@ public final class ReportRequestHandler {
 
         boolean isDurable = settings.isDurable();
         byName.put(
-                "status", new BrokerStatusReport(state, deliveries, flow, connections, log, settings, access, clock));
+                "status", new BrokerStatusReport(state, deliveries, flow, connections, journal, settings, access, clock));
         byName.put("cluster", new ClusterReport(leadership::view));
-        byName.put("syncs", new FsyncLatencyReport(log.journal()));
+        byName.put("syncs", new FsyncLatencyReport(journal.journal()));
         byName.put("stages", new MessageStageLatencyReport(deliveries.stages()));
         byName.put("users", new UserListReport(access));
         byName.put("permissions", new EffectivePermissionReport(access));
@@ -74,15 +74,15 @@ public final class ReportRequestHandler {
         byName.put(
                 "pastMessages",
                 new MessageHistoryReport(
-                        state.publisher(),
-                        log,
+                        state.router(),
+                        journal,
                         state.history(),
-                        state.destinations().targets().ages(),
+                        state.destinations().sendDestinations().ages(),
                         isDurable));
         byName.put("historyStart", new HistoryStartReport(state.destinations(), state.history()));
         byName.put(
                 "messageTrace",
-                new MessageTraceReport(state.destinations(), deliveries, log, state.history(), isDurable));
+                new MessageTraceReport(state.destinations(), deliveries, journal, state.history(), isDurable));
         byName.put(
                 "destinations",
                 new DestinationReport(
@@ -108,14 +108,14 @@ public final class ReportRequestHandler {
                 throw new RequestRejectedException(
                         ErrorCode.NOT_SUPPORTED, "no such report: report=" + name + " known=" + byName.keySet());
             }
-            ConnectionAuthorizer permissions = request.permissions();
+            ConnectionAuthorizer authorizer = request.authorizer();
             boolean isFiltered = report.checksPermission() || report.isByDestination() && access.hasPermissionRules();
-            if (!isFiltered && !permissions.isMonitor()) {
-                permissions.require(Permission.ADMINISTER, PermissionScope.BROKER);
+            if (!isFiltered && !authorizer.isMonitor()) {
+                authorizer.require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
-            ReportPageBuilder page = new ReportPageBuilder(maxRows, permissions);
+            ReportPageBuilder page = new ReportPageBuilder(maxRows, authorizer);
             report.fill(page, about, after);
-            request.respond(peer -> AdminResponseEncoder.inspected(peer, request.number(), report.columns(), page));
+            request.respond(socket -> AdminResponseEncoder.inspected(socket, request.number(), report.columns(), page));
         });
     }
 }

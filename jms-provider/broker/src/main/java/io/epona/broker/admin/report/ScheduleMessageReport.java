@@ -63,7 +63,7 @@ final class ScheduleMessageReport implements Report {
         PermissionScope scope = schedule == null ? null : PermissionScope.parse(schedule.uri());
         if (scope == null || !page.shows(scope)) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "no such schedule: name=" + name);
-        } else if (!page.viewer().mayReadMessages(scope)) {
+        } else if (!page.authorizer().mayReadMessages(scope)) {
             throw new RequestRejectedException(
                     ErrorCode.NOT_AUTHORIZED,
                     "not permitted to read the schedule's message: name=" + name + " destination=" + scope);

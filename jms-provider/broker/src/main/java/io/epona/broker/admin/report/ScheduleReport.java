@@ -12,10 +12,10 @@ final class ScheduleReport implements Report {
     private static final List<String> COLUMNS =
             List.of("name", "cron", "zone", "destination", "nextMs", "body", "bodyLength");
 
-    private final CronScheduler timetable;
+    private final CronScheduler scheduler;
 
-    ScheduleReport(CronScheduler timetable) {
-        this.timetable = timetable;
+    ScheduleReport(CronScheduler scheduler) {
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -31,7 +31,7 @@ final class ScheduleReport implements Report {
     @Override
     public void fill(ReportPageBuilder page, String about, long after) {
         int at = 0;
-        for (CronSchedule schedule : timetable.schedules().all()) {
+        for (CronSchedule schedule : scheduler.schedules().all()) {
             if (at++ < after) {
                 continue;
             } else if (page.isFull()) {
@@ -47,8 +47,8 @@ final class ScheduleReport implements Report {
                         schedule.cron().toString(),
                         schedule.cron().zone().getId(),
                         schedule.uri(),
-                        timetable.nextMs(schedule),
-                        page.viewer().mayReadMessages(scope) ? schedule.body() : "",
+                        scheduler.nextMs(schedule),
+                        page.authorizer().mayReadMessages(scope) ? schedule.body() : "",
                         (long) schedule.body().length());
             }
         }

@@ -42,7 +42,7 @@ final class SingleSubscriptionReport implements Report {
         if (subscription != null) {
             PermissionScope topic = PermissionScope.topic(subscription.topic().name());
             if (!page.shows(topic)) {
-                page.viewer().require(Permission.RECEIVE, topic);
+                page.authorizer().require(Permission.RECEIVE, topic);
             }
             all.add(page, subscription);
         }

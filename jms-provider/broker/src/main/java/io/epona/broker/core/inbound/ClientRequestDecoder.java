@@ -97,7 +97,7 @@ public final class ClientRequestDecoder {
 
     void handle(BrokerConnection connection, DirectBuffer buffer, int offset, int length) {
         dispatch(connection, buffer, offset, length);
-        connection.attachments().recordDetachments();
+        connection.consumedQueues().recordDetachments();
     }
 
     private void dispatch(BrokerConnection connection, DirectBuffer buffer, int offset, int length) {

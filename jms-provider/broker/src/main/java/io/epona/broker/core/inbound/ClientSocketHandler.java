@@ -61,9 +61,9 @@ public final class ClientSocketHandler {
     private final EpochClock clock;
     private final BrokerFrameEncoder frames;
     private final JournalEffectWriter effects;
-    private final SendDestinationRegistry targets;
+    private final SendDestinationRegistry sendDestinations;
     private final DeliveryStatistics statistics;
-    private final ClientSocket peer;
+    private final ClientSocket socket;
     private final HandshakeDecoder decoder = new HandshakeDecoder();
 
     private final HandshakeAuthenticator authenticator;
@@ -78,26 +78,26 @@ public final class ClientSocketHandler {
 
     ClientSocketHandler(
             ConnectionAcceptor acceptor,
-            ClientSocket peer,
+            ClientSocket socket,
             BrokerCoreSettings settings,
             AccessControl access,
             BrokerEventLoop loop,
             EpochClock clock,
             BrokerFrameEncoder frames,
             JournalEffectWriter effects,
-            SendDestinationRegistry targets,
+            SendDestinationRegistry sendDestinations,
             DeliveryStatistics statistics) {
         this.acceptor = acceptor;
-        this.peer = peer;
+        this.socket = socket;
         this.settings = settings;
         this.access = access;
         this.loop = loop;
         this.clock = clock;
         this.frames = frames;
         this.effects = effects;
-        this.targets = targets;
+        this.sendDestinations = sendDestinations;
         this.statistics = statistics;
-        this.authenticator = new HandshakeAuthenticator(access, frames, peer);
+        this.authenticator = new HandshakeAuthenticator(access, frames, socket);
         this.timer = loop.schedule(
                 Protocol.HANDSHAKE_TIMEOUT_MS,
                 () -> fail(
@@ -142,7 +142,7 @@ public final class ClientSocketHandler {
 
     /** Whether the connection has been closed or has moved to another socket, so that frames from this one are stale. */
     private boolean isSuperseded() {
-        return state == State.OPEN && connection.peer() != peer;
+        return state == State.OPEN && connection.clientSocket() != socket;
     }
 
     /** Stops the broker if a group of records is half written, because the next record would appear to complete it. */
@@ -170,10 +170,10 @@ public final class ClientSocketHandler {
         }
         ConnectionEnding ending = ConnectionEnding.ofNumber(code);
         if (ending == ConnectionEnding.CLOSED) {
-            frames.disconnect(peer, null, "");
+            frames.disconnect(socket, null, "");
         }
         end(ending);
-        peer.close();
+        socket.close();
     }
 
     private void handleHalfOpen(HandshakeDecoder.HandshakeFrame frame) {
@@ -202,13 +202,13 @@ public final class ClientSocketHandler {
 
         try {
             ConnectionRegistry.AdmittedConnection admission = acceptor.connections()
-                    .admit(peer, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming());
+                    .admit(socket, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming());
             transitionTo(State.OPEN);
             acceptor.onHandshakeEnded(this);
             if (access.users().isConfigured()) {
                 admission
                         .connection()
-                        .permissions()
+                        .authorizer()
                         .audit("logged in", "client", admission.connection().name(), "resumed", admission.isResumed());
             }
             timer.cancel();
@@ -216,20 +216,20 @@ public final class ClientSocketHandler {
             connection.setProtocolVersion(version);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             timer = loop.schedule(heartbeatMs, this::heartbeat);
-            peer.onHandshakeComplete();
+            socket.onHandshakeComplete();
             if (version >= Protocol.FRAGMENT_VERSION) {
-                peer.enableFragments(connection.consumers()::sessionOf);
+                socket.enableFragments(connection.consumers()::sessionOf);
             }
             frames.welcome(
-                    peer,
+                    socket,
                     new BrokerFrameEncoder.WelcomeFields(
                             version,
                             admission.isResumed(),
                             acceptor.runId(),
                             heartbeatMs,
                             settings.resumeGraceMs(),
-                            access.hasPermissionRules() || targets.mayReject(),
-                            effects.format().allows(EffectsSchemaVersions.COMPRESSION)));
+                            access.hasPermissionRules() || sendDestinations.mayReject(),
+                            effects.versions().allows(EffectsSchemaVersions.COMPRESSION)));
         } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
         }
@@ -239,15 +239,15 @@ public final class ClientSocketHandler {
         if (state != State.OPEN) {
             return;
         }
-        if (peer.lastReadNs() != lastReadNs) {
-            lastReadNs = peer.lastReadNs();
+        if (socket.lastReadNs() != lastReadNs) {
+            lastReadNs = socket.lastReadNs();
             silentHeartbeats = 0;
         }
         if (++silentHeartbeats > SILENT_HEARTBEATS) {
             fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
         } else {
             if (!hasSent) {
-                frames.heartbeat(peer);
+                frames.heartbeat(socket);
             }
             hasSent = false;
             timer = loop.schedule(heartbeatMs, this::heartbeat);
@@ -263,7 +263,7 @@ public final class ClientSocketHandler {
     }
 
     private void auditRejectedLogin(String reason) {
-        SecurityAuditLog.log("login refused", authenticator.claimedUser(), peer.remoteAddress(), "reason", reason);
+        SecurityAuditLog.log("login refused", authenticator.claimedUser(), socket.remoteAddress(), "reason", reason);
     }
 
     /** Sends the error to the client and closes its socket. */
@@ -274,18 +274,18 @@ public final class ClientSocketHandler {
             }
             LOGGER.warn(
                     "connection rejected or closed: peer={} code={} reason={}",
-                    peer.remoteAddress(),
+                    socket.remoteAddress(),
                     code.label(),
                     reason);
-            frames.disconnect(peer, code, reason);
-            peer.close();
+            frames.disconnect(socket, code, reason);
+            socket.close();
             onClosed();
         }
     }
 
     /** Resumes deliveries when the socket is writable again. */
     public void onWritable() {
-        if (state == State.OPEN && connection.peer() == peer) {
+        if (state == State.OPEN && connection.clientSocket() == socket) {
             connection.consumers().onWritable();
         }
     }
@@ -303,7 +303,7 @@ public final class ClientSocketHandler {
         timer.cancel();
         acceptor.onHandshakeEnded(this);
         if (wasOpen) {
-            acceptor.connections().onSocketEnded(connection, peer, ending);
+            acceptor.connections().onSocketEnded(connection, socket, ending);
         }
     }
 }

@@ -32,13 +32,13 @@ public final class ConnectionAcceptor {
     private final EpochClock clock;
     private final BrokerFrameEncoder frames;
     private final JournalEffectWriter effects;
-    private final SendDestinationRegistry targets;
+    private final SendDestinationRegistry sendDestinations;
     private final DeliveryStatistics statistics;
     private final HeapBudget heap;
     private final ConnectionRegistry connections;
     private final ClientRequestDecoder requests;
     private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
-    private final DestinationCpuPrefetcher nextSends;
+    private final DestinationCpuPrefetcher destinationCpuPrefetcher;
     private final long runId = new SecureRandom().nextLong();
 
     public ConnectionAcceptor(
@@ -48,7 +48,7 @@ public final class ConnectionAcceptor {
             EpochClock clock,
             BrokerFrameEncoder frames,
             JournalEffectWriter effects,
-            SendDestinationRegistry targets,
+            SendDestinationRegistry sendDestinations,
             DeliveryStatistics statistics,
             HeapBudget heap,
             ConnectionRegistry connections,
@@ -59,12 +59,12 @@ public final class ConnectionAcceptor {
         this.clock = clock;
         this.frames = frames;
         this.effects = effects;
-        this.targets = targets;
+        this.sendDestinations = sendDestinations;
         this.statistics = statistics;
         this.heap = heap;
         this.connections = connections;
         this.requests = requests;
-        this.nextSends = new DestinationCpuPrefetcher(targets);
+        this.destinationCpuPrefetcher = new DestinationCpuPrefetcher(sendDestinations);
     }
 
     ConnectionRegistry connections() {
@@ -79,7 +79,7 @@ public final class ConnectionAcceptor {
      * Returns the CPU cache prefetcher for incoming frames; null while there are too few destinations for it to help.
      */
     FrameCpuPrefetcher prefetcher() {
-        return nextSends.isUseful() ? nextSends : null;
+        return destinationCpuPrefetcher.isUseful() ? destinationCpuPrefetcher : null;
     }
 
     /** Returns a random id that distinguishes this run of the broker from others. */
@@ -91,7 +91,7 @@ public final class ConnectionAcceptor {
      * Accepts a socket and returns the handler for its frames. If there is no room, the oldest handshake is closed, so
      * that idle sockets cannot lock clients out.
      */
-    public ClientSocketHandler accept(ClientSocket peer) {
+    public ClientSocketHandler accept(ClientSocket socket) {
         if (!hasRoom()) {
             halfOpen.iterator()
                     .next()
@@ -100,7 +100,7 @@ public final class ConnectionAcceptor {
                             "too many connections without a Hello: limit=" + halfOpen.size());
         }
         ClientSocketHandler handler = new ClientSocketHandler(
-                this, peer, settings, access, loop, clock, frames, effects, targets, statistics);
+                this, socket, settings, access, loop, clock, frames, effects, sendDestinations, statistics);
         halfOpen.add(handler);
         return handler;
     }

@@ -25,14 +25,14 @@ final class DestinationCpuPrefetcher implements FrameCpuPrefetcher {
 
     private static final int NAME_AT = NAME_LENGTH_AT + MessageDecoder.destinationHeaderLength();
 
-    private final SendDestinationRegistry targets;
+    private final SendDestinationRegistry sendDestinations;
 
-    DestinationCpuPrefetcher(SendDestinationRegistry targets) {
-        this.targets = targets;
+    DestinationCpuPrefetcher(SendDestinationRegistry sendDestinations) {
+        this.sendDestinations = sendDestinations;
     }
 
     boolean isUseful() {
-        return targets.shouldPrefetch();
+        return sendDestinations.shouldPrefetch();
     }
 
     @Override
@@ -43,13 +43,13 @@ final class DestinationCpuPrefetcher implements FrameCpuPrefetcher {
             int nameLength = Short.toUnsignedInt(buffer.getShort(offset + NAME_LENGTH_AT, ByteOrder.LITTLE_ENDIAN));
             // Another schema version may have other data there, which only wastes a prefetch.
             if (nameLength <= length - NAME_AT) {
-                targets.expect(buffer, offset + NAME_AT, nameLength);
+                sendDestinations.expect(buffer, offset + NAME_AT, nameLength);
             }
         }
     }
 
     @Override
     public void fetch() {
-        targets.fetch();
+        sendDestinations.fetch();
     }
 }

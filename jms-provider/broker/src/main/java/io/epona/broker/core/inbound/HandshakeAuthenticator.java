@@ -20,22 +20,22 @@ final class HandshakeAuthenticator {
 
     private final AccessControl access;
     private final BrokerFrameEncoder frames;
-    private final ClientSocket peer;
-    private ScramServer exchange;
+    private final ClientSocket socket;
+    private ScramServer server;
     /** The user as configured when the challenge was sent; null if there was no such user. */
     private User challengedUser;
 
     private boolean isAuthenticated;
 
-    HandshakeAuthenticator(AccessControl access, BrokerFrameEncoder frames, ClientSocket peer) {
+    HandshakeAuthenticator(AccessControl access, BrokerFrameEncoder frames, ClientSocket socket) {
         this.access = access;
         this.frames = frames;
-        this.peer = peer;
+        this.socket = socket;
     }
 
     /** Responds to the SCRAM client-first message with a challenge. Unknown users are challenged like existing ones. */
     void onAuthenticate(String clientFirst) {
-        if (exchange != null) {
+        if (server != null) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
         }
@@ -44,10 +44,10 @@ final class HandshakeAuthenticator {
                     ErrorCode.AUTHENTICATION_FAILED, "broker has no users, connect without user and password");
         }
         try {
-            exchange = ScramServer.begin(clientFirst);
-            User.checkName(exchange.user());
-            challengedUser = access.users().user(exchange.user());
-            frames.challenge(peer, exchange.challenge(access.users().verifier(exchange.user())));
+            server = ScramServer.begin(clientFirst);
+            User.checkName(server.user());
+            challengedUser = access.users().user(server.user());
+            frames.challenge(socket, server.challenge(access.users().verifier(server.user())));
         } catch (ScramException e) {
             throw malformed(e);
         } catch (IllegalArgumentException e) {
@@ -58,7 +58,7 @@ final class HandshakeAuthenticator {
 
     /** Returns the user name that the client claims, verified or not; null if it has sent none. */
     String claimedUser() {
-        return exchange == null ? null : exchange.user();
+        return server == null ? null : server.user();
     }
 
     /** A failed authentication, of which the client is notified after the delay. */
@@ -66,25 +66,25 @@ final class HandshakeAuthenticator {
 
     /** Verifies a SCRAM proof. Returns empty if the client is authenticated. */
     Optional<Rejection> onProof(String clientFinal) {
-        if (exchange == null || isAuthenticated) {
+        if (server == null || isAuthenticated) {
             throw new ProtocolViolationException(ErrorCode.PROTOCOL_VIOLATION, "unexpected SCRAM proof");
         }
         String signature;
         try {
-            signature = exchange.check(clientFinal);
+            signature = server.check(clientFinal);
         } catch (ScramException e) {
             throw malformed(e);
         }
-        if (signature == null || access.users().user(exchange.user()) == null) {
+        if (signature == null || access.users().user(server.user()) == null) {
             // In-process clients do not guess passwords, and the HTTP port has its own backoff.
-            long delayMs = peer.remoteAddress().startsWith(IN_VM)
+            long delayMs = socket.remoteAddress().startsWith(IN_VM)
                     ? 0
                     : access.loginBackoff().onFailure(address());
-            return Optional.of(new Rejection(delayMs, "user or password wrong: user=" + exchange.user()));
+            return Optional.of(new Rejection(delayMs, "user or password wrong: user=" + server.user()));
         }
         access.loginBackoff().onSuccess(address());
         isAuthenticated = true;
-        frames.authenticated(peer, signature);
+        frames.authenticated(socket, signature);
         return Optional.empty();
     }
 
@@ -92,29 +92,29 @@ final class HandshakeAuthenticator {
      * Returns the authenticated user at the time of {@code Hello}; null for an anonymous client, if that is allowed.
      */
     User user() {
-        if (exchange != null && !isAuthenticated) {
+        if (server != null && !isAuthenticated) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "Hello before authentication is complete");
         }
-        if (exchange != null) {
+        if (server != null) {
             return scramUser();
         }
-        return peer.isBuiltInMonitor() ? BuiltInMonitor.USER : certificateUser();
+        return socket.isBuiltInMonitor() ? BuiltInMonitor.USER : certificateUser();
     }
 
     /** The users may have been reloaded since the proof was verified. */
     private User scramUser() {
-        User now = access.users().user(exchange.user());
+        User now = access.users().user(server.user());
         if (now == null || !now.hasPasswordOf(challengedUser)) {
             throw new ProtocolViolationException(
-                    ErrorCode.AUTHENTICATION_FAILED, "user or password wrong: user=" + exchange.user());
+                    ErrorCode.AUTHENTICATION_FAILED, "user or password wrong: user=" + server.user());
         }
         return now;
     }
 
     /** Returns the first user that the client's certificate names. */
     private User certificateUser() {
-        List<String> names = peer.certificateNames();
+        List<String> names = socket.certificateNames();
         User named = access.users().ofCertificate(names);
         if (named == null && !access.users().isAnonymousAllowed()) {
             throw names.isEmpty()
@@ -128,7 +128,7 @@ final class HandshakeAuthenticator {
 
     /** Returns the remote address without the port, which differs between sockets. */
     private String address() {
-        String address = peer.remoteAddress();
+        String address = socket.remoteAddress();
         int colon = address.lastIndexOf(':');
         return colon < 0 ? address : address.substring(0, colon);
     }

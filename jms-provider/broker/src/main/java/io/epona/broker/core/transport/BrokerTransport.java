@@ -47,7 +47,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final List<BufferedClientSocket> flushedPeers = new ArrayList<>();
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
     private final Runnable durable = this::durable;
-    private final BlockingWorkThread background = new BlockingWorkThread();
+    private final BlockingWorkThread workThread = new BlockingWorkThread();
     private final DutyCycleScheduler cycles;
     private final Budgets budgets;
     private final SocketResourceBudgets socketBudgets;
@@ -158,11 +158,11 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     }
 
     private FrameListener accept(FrameLink link, boolean isBuiltInMonitor) {
-        BufferedClientSocket peer = new BufferedClientSocket(this, link, backpressure, isBuiltInMonitor);
-        peers.add(peer);
-        guard(() -> peer.bind(core.accept(peer)));
-        peer.updateReading();
-        return peer;
+        BufferedClientSocket socket = new BufferedClientSocket(this, link, backpressure, isBuiltInMonitor);
+        peers.add(socket);
+        guard(() -> socket.bind(core.accept(socket)));
+        socket.updateReading();
+        return socket;
     }
 
     /** Runs a step of the core, and treats anything that it throws as fatal. */
@@ -189,8 +189,8 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         }
     }
 
-    void remove(BufferedClientSocket peer) {
-        peers.remove(peer);
+    void remove(BufferedClientSocket socket) {
+        peers.remove(socket);
     }
 
     boolean isSaturated() {
@@ -205,8 +205,8 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         return isSaturated && nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
     }
 
-    void markDirty(BufferedClientSocket peer) {
-        dirtyPeers.add(peer);
+    void markDirty(BufferedClientSocket socket) {
+        dirtyPeers.add(socket);
         requestCycle();
     }
 
@@ -252,7 +252,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
 
     @Override
     public void offload(Supplier<Runnable> work) {
-        background.execute(() -> schedule(0, work.get()));
+        workThread.execute(() -> schedule(0, work.get()));
     }
 
     @Override
@@ -349,7 +349,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         if (core != null) {
             awaitStop(loop.submit(() -> endAll(code, reason)), "brokerCoreStop");
         }
-        background.close();
+        workThread.close();
         awaitStop(group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS), "brokerEventLoopExit");
         if (tls != null) {
             tls.close();

@@ -42,21 +42,21 @@ final class DeliveryBackpressure {
      *
      * @param buffered the bytes that were written to the peer in this duty cycle
      */
-    boolean admits(BufferedClientSocket peer, FrameLink link, long buffered) {
+    boolean admits(BufferedClientSocket socket, FrameLink link, long buffered) {
         if (budget.admits(link, buffered)) {
             return true;
         }
-        (buffered > 0 ? served : unserved).add(peer);
+        (buffered > 0 ? served : unserved).add(socket);
         return false;
     }
 
     /** Like {@link #admits}, for one large message. */
-    boolean admitsLarge(BufferedClientSocket peer, long messageNumber, int length) {
+    boolean admitsLarge(BufferedClientSocket socket, long messageNumber, int length) {
         if (budget.messages().admits(messageNumber, length)) {
             return true;
         }
         isLargeWaiting = true;
-        unserved.add(peer);
+        unserved.add(socket);
         return false;
     }
 

@@ -38,7 +38,7 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     private final BacklogIndexRegistry registry;
     private final MessageQueue queue;
-    private final QueueObserverView entries;
+    private final QueueObserverView view;
     private final boolean isKeyed;
     /** The only backlog; null in a wildcard subscription. */
     private final DestinationBacklog whole;
@@ -106,7 +106,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         this.whole = rules == null
                 ? null
                 : new DestinationBacklog(this, new QueueName(name.destination(), name.isTopic(), "", ""), rules);
-        this.entries = new QueueObserverView(queue, this);
+        this.view = new QueueObserverView(queue, this);
         unscannedCount = queue.messageCount();
         unscannedBytes = queue.byteCount();
         if (unscannedCount > 0) {
@@ -134,8 +134,8 @@ public final class BacklogIndex implements QueueEntryObserver {
         return queue;
     }
 
-    public QueueObserverView entries() {
-        return entries;
+    public QueueObserverView view() {
+        return view;
     }
 
     /** False once the queue is deleted, or has another index. */
@@ -281,14 +281,14 @@ public final class BacklogIndex implements QueueEntryObserver {
         while (!due.isEmpty()) {
             release(due.removeLong(), due.removeLong());
         }
-        int count = entries.scan(limit, scanner);
+        int count = view.scan(limit, scanner);
         while (!replaced.isEmpty()) {
             long number = replaced.removeLong();
-            if (entries.find(number)) {
-                if (entries.chunk().isInFlight(entries.index())) {
+            if (view.find(number)) {
+                if (view.chunk().isInFlight(view.index())) {
                     superseded.add(number);
                 }
-                onReplaced.onEntry(entries.chunk(), entries.index());
+                onReplaced.onEntry(view.chunk(), view.index());
             }
         }
         isBehind = count == limit;
@@ -304,11 +304,11 @@ public final class BacklogIndex implements QueueEntryObserver {
     }
 
     private void release(long number, long dueMs) {
-        if (!entries.find(number)) {
+        if (!view.find(number)) {
             return;
         }
-        QueueEntryChunk chunk = entries.chunk();
-        int index = entries.index();
+        QueueEntryChunk chunk = view.chunk();
+        int index = view.index();
         // A rescheduled message is released and delayed again, so it cannot have arrived before that.
         arrivalsUs.put(number, Math.max(arrivalUs(number), registry.source().arrivalOnRelease(dueMs)));
         DestinationBacklog backlog = backlogOf(number);
@@ -359,7 +359,7 @@ public final class BacklogIndex implements QueueEntryObserver {
             if (loser != LastValueTable.NONE) {
                 replaced.addLong(loser);
             }
-            backlog.lastValues().shrink(entries, backlog.messageCount());
+            backlog.lastValues().shrink(view, backlog.messageCount());
         }
     }
 

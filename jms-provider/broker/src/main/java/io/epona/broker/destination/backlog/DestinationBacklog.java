@@ -114,10 +114,10 @@ public final class DestinationBacklog {
     }
 
     private boolean findFirst(OldestMessageHeap heap) {
-        QueueObserverView entries = owner.entries();
+        QueueObserverView view = owner.view();
         return heap.firstArrivalUs() == owner.arrivalUs(heap.firstNumber())
-                && entries.find(heap.firstNumber())
-                && isCandidate(entries.chunk(), entries.index());
+                && view.find(heap.firstNumber())
+                && isCandidate(view.chunk(), view.index());
     }
 
     /** Whether the message that {@link #findOldest} has just found has reached the age limit. */

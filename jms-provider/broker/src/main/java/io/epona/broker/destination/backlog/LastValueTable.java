@@ -45,9 +45,9 @@ final class LastValueTable {
     }
 
     /** Drops the keys whose messages have been removed, if they are the majority. */
-    void shrink(QueueObserverView entries, long messageCount) {
+    void shrink(QueueObserverView view, long messageCount) {
         if (byKey.size() > 2 * messageCount + SPARE_KEYS) {
-            byKey.values().removeIf(newest -> !entries.find(newest.number()));
+            byKey.values().removeIf(newest -> !view.find(newest.number()));
         }
     }
 

@@ -27,7 +27,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
 
     private final Queue<BacklogIndex> pending;
     private final DeliveryScheduler deliveries;
-    private final SentMessageRouter publisher;
+    private final SentMessageRouter router;
     private final JournalEffectWriter effects;
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
@@ -38,12 +38,12 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     public BacklogIndexUpdater(
             BacklogIndexRegistry backlogs,
             DeliveryScheduler deliveries,
-            SentMessageRouter publisher,
+            SentMessageRouter router,
             JournalEffectWriter effects,
             EpochClock clock) {
         this.pending = backlogs.toCatchUp();
         this.deliveries = deliveries;
-        this.publisher = publisher;
+        this.router = router;
         this.effects = effects;
         this.clock = clock;
     }
@@ -104,8 +104,8 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     public long arrivalOnRelease(long dueMs) {
         long nowMs = clock.time();
         // If the clock was set back, message numbers are ahead of it and cannot be compared with due times.
-        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(publisher.lastNumber()) > nowMs + MessageAges.BURST_MS;
-        return dueMs > nowMs || isClockBehind ? publisher.takeNumber() : arrivalAt(dueMs);
+        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(router.lastNumber()) > nowMs + MessageAges.BURST_MS;
+        return dueMs > nowMs || isClockBehind ? router.takeNumber() : arrivalAt(dueMs);
     }
 
     @Override
@@ -118,7 +118,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     private long arrivalAt(long dueMs) {
         long arrivalUs = TimeUnit.MILLISECONDS.toMicros(dueMs);
         // Later messages must count as newer even if the clock is set back.
-        publisher.resumeAfter(arrivalUs);
+        router.resumeAfter(arrivalUs);
         return arrivalUs;
     }
 }

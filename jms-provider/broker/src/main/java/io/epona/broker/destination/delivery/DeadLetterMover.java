@@ -34,12 +34,12 @@ public final class DeadLetterMover {
     private final DestinationPolicyResolver policies;
     private final DeadLetterRoutes routes;
     private final DestinationRegistry destinations;
-    private final SentMessageRouter publisher;
+    private final SentMessageRouter router;
     private final MessageRemover removal;
     private final ProducerThrottle throttle;
-    private final DeliveryStatistics traffic;
+    private final DeliveryStatistics statistics;
     private final QueuedMessageReader reader;
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList removed = new LongArrayList();
 
@@ -51,19 +51,19 @@ public final class DeadLetterMover {
     public DeadLetterMover(
             Journal journal,
             DestinationRegistry destinations,
-            SentMessageRouter publisher,
+            SentMessageRouter router,
             MessageRemover removal,
             ProducerThrottle throttle,
-            DeliveryStatistics traffic,
+            DeliveryStatistics statistics,
             QueuedMessageReader reader) {
         this.journal = journal;
         this.policies = destinations.policies();
         this.routes = new DeadLetterRoutes(policies);
         this.destinations = destinations;
-        this.publisher = publisher;
+        this.router = router;
         this.removal = removal;
         this.throttle = throttle;
-        this.traffic = traffic;
+        this.statistics = statistics;
         this.reader = reader;
     }
 
@@ -131,12 +131,12 @@ public final class DeadLetterMover {
     private DeadLetterOutcome deadLetter(
             MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
         long number = chunk.number(index);
-        long logEnd = traffic.trace().logEnd();
+        long logEnd = statistics.trace().logEnd();
         DeadLetterOutcome outcome =
                 target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
         if (outcome == DeadLetterOutcome.MOVED || outcome == DeadLetterOutcome.TO_BE_DROPPED) {
-            traffic.trace().onLeft(queue, number, cause.label(), logEnd);
-            traffic.onDeadLettered(queue, cause);
+            statistics.trace().onLeft(queue, number, cause.label(), logEnd);
+            statistics.onDeadLettered(queue, cause);
         }
         return outcome;
     }
@@ -179,9 +179,9 @@ public final class DeadLetterMover {
             MessageQueue queue, QueueEntryChunk chunk, int index, MessageQueue target, Map<String, Object> properties) {
         StoredMessage message = reader.current();
         describe(queue, chunk, index, message, properties);
-        StoredMessage copy = rewriter.toQueue(message, target.name(), properties, chunk.dueMs(index));
+        StoredMessage copy = copier.toQueue(message, target.name(), properties, chunk.dueMs(index));
         long position = journal.appendPosition();
-        publisher.store(target, copy, !MessageRemover.isRecorded(queue, chunk, index));
+        router.store(target, copy, !MessageRemover.isRecorded(queue, chunk, index));
         removed.clear();
         removal.remove(queue, chunk, index, removed);
         removal.record(queue, removed, true);

@@ -43,7 +43,7 @@ public final class DeliveryScheduler {
     /** With this many scheduled queues, a dispatch takes noticeably long. */
     private static final int MANY_QUEUES = 16;
 
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final EpochClock clock;
     private final DestinationPolicyResolver policies;
@@ -59,7 +59,7 @@ public final class DeliveryScheduler {
 
     private final LongArrayQueue awaitedPositions = new LongArrayQueue();
     private final QueuedMessageReader message;
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
@@ -74,7 +74,7 @@ public final class DeliveryScheduler {
     private long dispatchMs;
 
     public DeliveryScheduler(
-            IndexedJournal log,
+            IndexedJournal indexedJournal,
             EpochClock clock,
             DestinationPolicyResolver policies,
             MessageRemover removal,
@@ -84,8 +84,8 @@ public final class DeliveryScheduler {
             QueuedMessageReader message,
             RelocationOrigins origins) {
         this.policies = policies;
-        this.log = log;
-        this.journal = log.journal();
+        this.indexedJournal = indexedJournal;
+        this.journal = indexedJournal.journal();
         this.clock = clock;
         this.removal = removal;
         this.expiry = expiry;
@@ -244,7 +244,7 @@ public final class DeliveryScheduler {
 
     /** Creates the filter for a selector; null if the selector is null. */
     public QueueEntryFilter filter(MessageSelector selector) {
-        return selector == null ? null : new SelectorFilter(selector, log.prefilterFor(selector), message);
+        return selector == null ? null : new SelectorFilter(selector, indexedJournal.prefilterFor(selector), message);
     }
 
     /** Whether all deliveries of a queue are traced. */
@@ -285,7 +285,7 @@ public final class DeliveryScheduler {
             statistics.onRedelivered(MessageQueue.of(chunk));
         }
         message.readAgain(chunk, index);
-        message.pointAt(rewriter.replayToOriginal(message.current(), 0));
+        message.pointAt(copier.replayToOriginal(message.current(), 0));
         return message;
     }
 

@@ -115,7 +115,7 @@ public final class DeliveryTrace {
      *
      * @param position the journal's append position at the time
      */
-    public record DeliveryTraceEntry(long number, long timeMs, long position, DeliveryTraceDetail event) {}
+    public record DeliveryTraceEntry(long number, long timeMs, long position, DeliveryTraceDetail deliveryTraceDetail) {}
 
     /** Called before a queue delivers messages. */
     void begin(MessageQueue queue, long newNowMs) {
@@ -130,14 +130,14 @@ public final class DeliveryTrace {
      * @param slot the result of the last call for this event, initially {@link #NOWHERE}. It avoids a cache miss on
      *     the event object
      */
-    public int onDelivered(long number, DeliveryTraceDetail event, int slot) {
+    public int onDelivered(long number, DeliveryTraceDetail deliveryTraceDetail, int slot) {
         if (!isTraced(number)) {
             return slot;
         }
         int last = oldest + count - 1 & events.length - 1;
         boolean isNext = count > 0
                 && events[last] == slot
-                && known[slot] == event
+                && known[slot] == deliveryTraceDetail
                 && numbers[last] + counts[last] == number
                 && positions[last] == position
                 && timesMs[last] == nowMs;
@@ -145,7 +145,7 @@ public final class DeliveryTrace {
             counts[last]++;
             return slot;
         }
-        return add(number, event, slot);
+        return add(number, deliveryTraceDetail, slot);
     }
 
     private boolean isTraced(long number) {
@@ -172,9 +172,9 @@ public final class DeliveryTrace {
     }
 
     /** @return the event's slot */
-    private int add(long number, DeliveryTraceDetail event, int formerPlace) {
-        boolean isKnown = formerPlace != NOWHERE && known[formerPlace] == event;
-        int slot = isKnown ? formerPlace : register(event);
+    private int add(long number, DeliveryTraceDetail deliveryTraceDetail, int formerPlace) {
+        boolean isKnown = formerPlace != NOWHERE && known[formerPlace] == deliveryTraceDetail;
+        int slot = isKnown ? formerPlace : register(deliveryTraceDetail);
         uses[slot]++;
         length += ENTRY_LENGTH;
         // This event cannot be evicted: its reference count already includes the new entry.
@@ -194,14 +194,14 @@ public final class DeliveryTrace {
         return slot;
     }
 
-    private int register(DeliveryTraceDetail event) {
+    private int register(DeliveryTraceDetail deliveryTraceDetail) {
         if (free.isEmpty() && knownEnd == known.length) {
             known = Arrays.copyOf(known, 2 * knownEnd);
             uses = Arrays.copyOf(uses, 2 * knownEnd);
         }
         int slot = free.isEmpty() ? knownEnd++ : free.removeAt(free.size() - 1);
-        known[slot] = event;
-        length += event.length();
+        known[slot] = deliveryTraceDetail;
+        length += deliveryTraceDetail.length();
         return slot;
     }
 

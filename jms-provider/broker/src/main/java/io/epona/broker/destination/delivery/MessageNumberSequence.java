@@ -79,7 +79,7 @@ public final class MessageNumberSequence {
         if (isJournalDurable
                 && lastUnjournaled - lastMarked >= MARK_INTERVAL
                 && !effects.isGroupOpen()
-                && effects.format().allows(HistoryRecordEncoder.VERSION)) {
+                && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
             lastMarked = last;
             effects.require(Durability.OS).run(() -> effects.numbersGiven(last, 0));
         }

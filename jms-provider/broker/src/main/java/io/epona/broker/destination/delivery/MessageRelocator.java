@@ -29,7 +29,7 @@ public final class MessageRelocator {
     private final LongArrayList duesMs = new LongArrayList();
 
     // The run of a batch's messages that has not been written yet
-    private final MessageBatchRecordBuilder run = new MessageBatchRecordBuilder();
+    private final MessageBatchRecordBuilder messageBatchRecordBuilder = new MessageBatchRecordBuilder();
     private final List<Entry> runEntries = new ArrayList<>();
     private MessageBatchHeader runHeader;
 
@@ -104,7 +104,7 @@ public final class MessageRelocator {
             runTargets.addAll(targets);
             runHeader = new MessageBatchHeader(number, 0, 0, true, runTargets);
         }
-        run.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
+        messageBatchRecordBuilder.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
         runEntries.addAll(found);
     }
 
@@ -120,16 +120,16 @@ public final class MessageRelocator {
     }
 
     private boolean continuesRun(long number) {
-        return run.count() > 0
-                && number == runHeader.number() + run.count()
+        return messageBatchRecordBuilder.count() > 0
+                && number == runHeader.number() + messageBatchRecordBuilder.count()
                 && targets.equals(runHeader.targets())
-                && found.size() == runEntries.size() / run.count();
+                && found.size() == runEntries.size() / messageBatchRecordBuilder.count();
     }
 
     private void writeRun() {
-        if (run.count() > 0) {
-            repoint(runEntries, effects.messageBatch(runHeader, run, true), runEntries.size() / run.count());
-            run.clear();
+        if (messageBatchRecordBuilder.count() > 0) {
+            repoint(runEntries, effects.messageBatch(runHeader, messageBatchRecordBuilder, true), runEntries.size() / messageBatchRecordBuilder.count());
+            messageBatchRecordBuilder.clear();
             runEntries.clear();
         }
     }

@@ -144,8 +144,8 @@ public final class QueueOverflowEvictor {
 
     /** The send gate does not read messages, so the age of the oldest must be right before it reaches the limit. */
     private void correctOldestArrival(DestinationBacklog backlog) {
-        QueueObserverView entries = backlog.owner().entries();
-        while (left > 0 && backlog.findOldest() && backlog.owner().correctArrival(entries.chunk(), entries.index())) {
+        QueueObserverView view = backlog.owner().view();
+        while (left > 0 && backlog.findOldest() && backlog.owner().correctArrival(view.chunk(), view.index())) {
             left--;
         }
     }
@@ -154,8 +154,8 @@ public final class QueueOverflowEvictor {
         BacklogIndex owner = backlog.owner();
         String target = null;
         while (backlog.findOldest() && (backlog.isOverfull() || backlog.isOldestTooOld(nowMs))) {
-            QueueEntryChunk chunk = owner.entries().chunk();
-            int index = owner.entries().index();
+            QueueEntryChunk chunk = owner.view().chunk();
+            int index = owner.view().index();
             if (left <= 0 || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
                 return Result.DEFERRED;
             } else if (backlog.limits().isForOldest() && isAwaitingRelease(backlog, nowMs)) {

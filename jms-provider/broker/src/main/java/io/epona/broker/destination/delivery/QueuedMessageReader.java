@@ -34,7 +34,7 @@ public final class QueuedMessageReader {
 
     private final Journal journal;
     private final InMemoryMessageStore memory;
-    private final PendingCorruptionReports damage;
+    private final PendingCorruptionReports corruption;
     private final JournalRecordView record = new JournalRecordView();
     private final JournalMessageRecord stored = new JournalMessageRecord();
     private final NioBuffer content = new NioBuffer();
@@ -46,10 +46,10 @@ public final class QueuedMessageReader {
     private int checksum;
     private boolean isPersistent;
 
-    public QueuedMessageReader(Journal journal, InMemoryMessageStore memory, PendingCorruptionReports damage) {
+    public QueuedMessageReader(Journal journal, InMemoryMessageStore memory, PendingCorruptionReports corruption) {
         this.journal = journal;
         this.memory = memory;
-        this.damage = damage;
+        this.corruption = corruption;
     }
 
     /**
@@ -61,7 +61,7 @@ public final class QueuedMessageReader {
         if (find(chunk, index) && MessageChecksum.matches(checksum, buffer, offset, length)) {
             return true;
         }
-        damage.report(chunk, index);
+        corruption.report(chunk, index);
         pointAt(placeholder(MessageQueue.of(chunk).fullName()));
         return false;
     }
@@ -136,14 +136,14 @@ public final class QueuedMessageReader {
         if (find(chunk, index) && current().isIntact()) {
             return current();
         }
-        damage.report(chunk.position(index));
+        corruption.report(chunk.position(index));
         return null;
     }
 
     /** Quarantines the bytes of a corrupt message of a large transaction, which no queue will refer to. */
     public void quarantinePending(QueueEntryChunk chunk, int index) {
         byte[] message = salvage(chunk, index);
-        damage.report(new PendingCorruptionReports.Orphan(
+        corruption.report(new PendingCorruptionReports.Orphan(
                 chunk.position(index), message == null ? rawRecord(chunk, index, 0) : message));
     }
 

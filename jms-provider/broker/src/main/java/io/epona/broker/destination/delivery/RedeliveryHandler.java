@@ -25,9 +25,9 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private final DeadLetterMover deadLetters;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
-    private final RequeueRecordEncoder writer;
+    private final RequeueRecordEncoder encoder;
     private final EpochClock clock;
-    private final RequeuedMessages returned = new RequeuedMessages();
+    private final RequeuedMessages requeued = new RequeuedMessages();
     private final LongArrayList dropped = new LongArrayList();
     private MessageQueue queue;
     private RequeueReason reason;
@@ -46,7 +46,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         this.deadLetters = deadLetters;
         this.expiry = expiry;
         this.removal = removal;
-        this.writer = new RequeueRecordEncoder(effects);
+        this.encoder = new RequeueRecordEncoder(effects);
         this.clock = clock;
     }
 
@@ -89,7 +89,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     private void beginBatch() {
         batchCount = 0;
-        returned.clear();
+        requeued.clear();
         dropped.clear();
         expiry.begin(nowMs);
     }
@@ -97,7 +97,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private void endBatch() {
         expiry.end(queue);
         removal.record(queue, dropped, true);
-        writer.messagesReturned(queue.number(), returned);
+        encoder.messagesReturned(queue.number(), requeued);
     }
 
     @Override
@@ -172,7 +172,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             }
         }
         if (MessageRemover.isRecorded(queue, chunk, index) && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
-            returned.add(chunk.number(index), count, dueMs);
+            requeued.add(chunk.number(index), count, dueMs);
         }
         if (dueMs == 0) {
             queue.requeue(chunk, index);

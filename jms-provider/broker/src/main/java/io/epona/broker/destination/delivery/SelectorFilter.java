@@ -7,7 +7,7 @@ import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
 
 /** Filters queue entries with a JMS message selector. */
-record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter sieve, QueuedMessageReader message)
+record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter prefilter, QueuedMessageReader message)
         implements QueueEntryFilter {
     /** A long selector costs as much as many short ones. */
     private static final int CHARACTERS_PER_UNIT_SHIFT = 5;
@@ -19,7 +19,7 @@ record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter sieve, Qu
 
     @Override
     public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
-        return sieve.mayMatch(chunk.position(index), chunk.length(index), budget);
+        return prefilter.mayMatch(chunk.position(index), chunk.length(index), budget);
     }
 
     @Override

@@ -106,14 +106,14 @@ public final class SentMessageRouter {
     }
 
     /** Reports a persistent message that a large transaction has journaled, now that its commit has numbered it. */
-    public void onCommitted(SendDestination target, long number, int length) {
-        appendListener.onAppended(target.number(), number, length);
+    public void onCommitted(SendDestination sendDestination, long number, int length) {
+        appendListener.onAppended(sendDestination.number(), number, length);
     }
 
     /** Counts messages sent to a target. */
-    public void onPublished(SendDestination target, long count) {
+    public void onPublished(SendDestination sendDestination, long count) {
         publishedCount += count;
-        target.onPublished(count);
+        sendDestination.onPublished(count);
     }
 
     /** Ensures that later message numbers are greater than this one. */
@@ -140,7 +140,7 @@ public final class SentMessageRouter {
         }
         int at = encoded.offset(MessagePart.DESTINATION);
         int length = encoded.length(MessagePart.DESTINATION);
-        SendDestination known = destinations.targets().find(encoded.buffer(), at, length, isQueue);
+        SendDestination known = destinations.sendDestinations().find(encoded.buffer(), at, length, isQueue);
         if (known != null) {
             sender.checkSend(known.nameText(), isQueue);
             return known;
@@ -151,13 +151,13 @@ public final class SentMessageRouter {
     }
 
     /** Whether a message is well-formed and addressed to a target that still exists. */
-    public boolean isFor(SendDestination target, StoredMessage message) {
+    public boolean isFor(SendDestination sendDestination, StoredMessage message) {
         read(message);
-        DestinationKind kind = target.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
-        return !target.isDeleted()
+        DestinationKind kind = sendDestination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
+        return !sendDestination.isDeleted()
                 && encoded.isWellFormed()
                 && encoded.destinationKind() == kind.value()
-                && target.hasName(
+                && sendDestination.hasName(
                         encoded.buffer(),
                         encoded.offset(MessagePart.DESTINATION),
                         encoded.length(MessagePart.DESTINATION));
@@ -205,20 +205,20 @@ public final class SentMessageRouter {
      * @return whether the message was journaled as persistent
      */
     public boolean publish(
-            SendDestination target,
+            SendDestination sendDestination,
             StoredMessage message,
             SendingConnectionIdentity sender,
             ProducerSequence origin,
             boolean endsGroup) {
-        onPublished(target, 1);
-        List<MessageQueue> queues = target.selected(message, sender, selected);
+        onPublished(sendDestination, 1);
+        List<MessageQueue> queues = sendDestination.selected(message, sender, selected);
         // A subscription that is catching up reads its messages from the journal, even if the retention has ended.
-        boolean isRetained = target.isRetained() || target.hasCatchUpSubscription();
-        if (!isRetained && !target.isQueue() && target.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
-            noteGap(target, message, origin, endsGroup);
+        boolean isRetained = sendDestination.isRetained() || sendDestination.hasCatchUpSubscription();
+        if (!isRetained && !sendDestination.isQueue() && sendDestination.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
+            noteGap(sendDestination, message, origin, endsGroup);
         }
         return (isRetained || !queues.isEmpty())
-                && store(target.number(), queues, isRetained, message, origin, endsGroup);
+                && store(sendDestination.number(), queues, isRetained, message, origin, endsGroup);
     }
 
     /**
@@ -243,8 +243,8 @@ public final class SentMessageRouter {
      */
     public void withholdUnjournaled(long firstNumber, Collection<SendDestination> targets) {
         if (hasUnjournaledFrom(firstNumber)) {
-            for (SendDestination target : new HashSet<>(targets)) {
-                for (MessageQueue queue : target.queues()) {
+            for (SendDestination sendDestination : new HashSet<>(targets)) {
+                for (MessageQueue queue : sendDestination.queues()) {
                     queue.releaseWithheld(effects.durablePosition());
                     queue.withhold(firstNumber, effects.lastPosition());
                 }
@@ -258,8 +258,8 @@ public final class SentMessageRouter {
     }
 
     /** The queues that accepted the message that was just published to this target. Valid until the next one. */
-    public List<MessageQueue> lastQueues(SendDestination target) {
-        return target.isSelective() ? selected : target.queues();
+    public List<MessageQueue> lastQueues(SendDestination sendDestination) {
+        return sendDestination.isSelective() ? selected : sendDestination.queues();
     }
 
     /**
@@ -269,14 +269,14 @@ public final class SentMessageRouter {
      * @return whether all were journaled as persistent
      */
     public boolean publishAll(
-            SendDestination target,
+            SendDestination sendDestination,
             List<StoredMessage> messages,
             int from,
             int to,
             SendingConnectionIdentity sender,
             ProducerSequence origin,
             boolean endsGroup) {
-        boolean isBatched = to - from > 1 && acceptsBatches(target);
+        boolean isBatched = to - from > 1 && acceptsBatches(sendDestination);
         boolean areStored = true;
         int start = from;
         while (start < to) {
@@ -284,21 +284,21 @@ public final class SentMessageRouter {
                     ? NO_ORIGIN
                     : new ProducerSequence(origin.producerId(), origin.sequence() + (start - from));
             if (isBatched && collectBatch(messages, start, to) > 1) {
-                storeBatch(target, messages.subList(start, start + batch.count()), first, endsGroup);
+                storeBatch(sendDestination, messages.subList(start, start + batch.count()), first, endsGroup);
                 start += batch.count();
             } else {
-                areStored &= publish(target, messages.get(start++), sender, first, endsGroup);
+                areStored &= publish(sendDestination, messages.get(start++), sender, first, endsGroup);
             }
         }
         return areStored;
     }
 
     /** Whether all persistent messages to a target are journaled for the same queues. */
-    private boolean acceptsBatches(SendDestination target) {
+    private boolean acceptsBatches(SendDestination sendDestination) {
         return isJournalDurable
-                && effects.format().allows(MessageBatchRecordBuilder.VERSION)
-                && !target.isSelective()
-                && (target.isRetained() || hasDurableQueue(target.queues()));
+                && effects.versions().allows(MessageBatchRecordBuilder.VERSION)
+                && !sendDestination.isSelective()
+                && (sendDestination.isRetained() || hasDurableQueue(sendDestination.queues()));
     }
 
     /** Fills the batch with the persistent messages from an index on, and returns their number. */
@@ -316,17 +316,17 @@ public final class SentMessageRouter {
     }
 
     private void storeBatch(
-            SendDestination target, List<StoredMessage> messages, ProducerSequence origin, boolean endsGroup) {
-        onPublished(target, messages.size());
+            SendDestination sendDestination, List<StoredMessage> messages, ProducerSequence origin, boolean endsGroup) {
+        onPublished(sendDestination, messages.size());
         long first = takeNumber();
         resumeAfter(first + messages.size() - 1);
         MessageBatchHeader header = new MessageBatchHeader(
-                first, origin.producerId(), origin.sequence(), false, durableTargets(target.queues()));
+                first, origin.producerId(), origin.sequence(), false, durableTargets(sendDestination.queues()));
         long position = effects.messageBatch(header, batch, endsGroup);
         for (int i = 0; i < messages.size(); i++) {
             EntryFields fields = entryFields(messages.get(i), false);
-            appendListener.onAppended(target.number(), first + i, fields.length());
-            enqueue(target.queues(), first + i, position, fields);
+            appendListener.onAppended(sendDestination.number(), first + i, fields.length());
+            enqueue(sendDestination.queues(), first + i, position, fields);
         }
     }
 

@@ -40,16 +40,16 @@ public final class BlockedSendQueue {
         DestinationSendGate attempt();
 
         /** Rejects the operation because it has timed out. */
-        void reject(DestinationSendGate obstacle, long waitedMs);
+        void reject(DestinationSendGate gate, long waitedMs);
 
         /** Discards the operation: the client has closed the session or will resend it. */
         void drop();
 
         /** Adds the operation's message references, if any, to the audit. */
-        default void audit(ReferenceCountCheck audit) {}
+        default void audit(ReferenceCountCheck check) {}
     }
 
-    private record TimedOperation(BlockedOperation step, long sinceNs) {}
+    private record TimedOperation(BlockedOperation operation, long sinceNs) {}
 
     /** @param newTimeoutMs the client's send timeout; 0 for none, negative for the default */
     public void begin(long newTimeoutMs) {
@@ -61,17 +61,17 @@ public final class BlockedSendQueue {
         return operations.isEmpty();
     }
 
-    /** @param obstacle the gate that blocks the operation; ignored unless the queue is empty */
-    public void add(BlockedOperation step, DestinationSendGate obstacle) {
-        operations.add(new TimedOperation(step, loop.nanoTime()));
+    /** @param gate the gate that blocks the operation; ignored unless the queue is empty */
+    public void add(BlockedOperation operation, DestinationSendGate gate) {
+        operations.add(new TimedOperation(operation, loop.nanoTime()));
         if (operations.size() == 1) {
             progressNs = operations.element().sinceNs();
-            await(obstacle);
+            await(gate);
         }
     }
 
-    private void await(DestinationSendGate obstacle) {
-        closed = obstacle;
+    private void await(DestinationSendGate gate) {
+        closed = gate;
         waiters.await(closed, attempt, true);
         if (timeoutMs > 0) {
             timer = loop.schedule(Math.max(0, timeoutMs - waitedMs()), this::rejectFirst);
@@ -94,9 +94,9 @@ public final class BlockedSendQueue {
     private void proceed(boolean isProgress) {
         stopWaiting();
         while (!operations.isEmpty()) {
-            DestinationSendGate obstacle = operations.element().step().attempt();
-            if (obstacle != null) {
-                await(obstacle);
+            DestinationSendGate gate = operations.element().operation().attempt();
+            if (gate != null) {
+                await(gate);
                 return;
             }
             operations.remove();
@@ -112,9 +112,9 @@ public final class BlockedSendQueue {
     }
 
     private void rejectFirst() {
-        DestinationSendGate obstacle = closed;
+        DestinationSendGate gate = closed;
         long waitedMs = waitedMs();
-        operations.remove().step().reject(obstacle, waitedMs);
+        operations.remove().operation().reject(gate, waitedMs);
         proceed(false);
     }
 
@@ -131,11 +131,11 @@ public final class BlockedSendQueue {
 
     public void clear() {
         stopWaiting();
-        operations.forEach(held -> held.step().drop());
+        operations.forEach(held -> held.operation().drop());
         operations.clear();
     }
 
-    public void audit(ReferenceCountCheck audit) {
-        operations.forEach(held -> held.step().audit(audit));
+    public void audit(ReferenceCountCheck check) {
+        operations.forEach(held -> held.operation().audit(check));
     }
 }

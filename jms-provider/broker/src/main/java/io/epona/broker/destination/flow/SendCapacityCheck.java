@@ -22,25 +22,25 @@ public final class SendCapacityCheck {
     }
 
     /** Whether messages of this total size fit without the heap's reserve. */
-    public boolean hasRoomFor(SendMode mode, SendDestination target, int count, int length) {
-        return throttle.hasRoomFor(count, length, target.queues().size())
-                && heap.hasRoomFor(Use.STORAGE, entryBytes(mode, target, count));
+    public boolean hasRoomFor(SendMode mode, SendDestination destination, int count, int length) {
+        return throttle.hasRoomFor(count, length, destination.queues().size())
+                && heap.hasRoomFor(Use.STORAGE, entryBytes(mode, destination, count));
     }
 
     /** Admits all of these messages, of this total size, or none. */
-    public void admit(SendMode mode, SendDestination target, int count, int length) throws RequestRejectedException {
-        throttle.checkRoomFor(count, length, target.queues().size());
-        long bytes = entryBytes(mode, target, count);
+    public void admit(SendMode mode, SendDestination destination, int count, int length) throws RequestRejectedException {
+        throttle.checkRoomFor(count, length, destination.queues().size());
+        long bytes = entryBytes(mode, destination, count);
         if (bytes > 0 && !tryCharge(mode, bytes)) {
             throw heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
         }
     }
 
     /** Until the commit a transacted message is one entry, however many subscriptions it is for. */
-    private static long entryBytes(SendMode mode, SendDestination target, int count) {
+    private static long entryBytes(SendMode mode, SendDestination destination, int count) {
         return (long) ObjectSizeEstimates.ENTRY
                 * count
-                * (mode == SendMode.TRANSACTED ? 1 : target.queues().size());
+                * (mode == SendMode.TRANSACTED ? 1 : destination.queues().size());
     }
 
     private boolean tryCharge(SendMode mode, long bytes) {
@@ -59,8 +59,8 @@ public final class SendCapacityCheck {
     }
 
     /** Whether the next send might be rejected, because the heap or the destination (may be null) is nearly full. */
-    public boolean isNearLimit(SendDestination target) {
-        return target != null && target.sendGate() != null && target.sendGate().needsSynchronousSends()
+    public boolean isNearLimit(SendDestination destination) {
+        return destination != null && destination.sendGate() != null && destination.sendGate().needsSynchronousSends()
                 || heap.isNear();
     }
 }

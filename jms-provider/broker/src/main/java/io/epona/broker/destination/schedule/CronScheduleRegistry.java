@@ -146,9 +146,9 @@ public final class CronScheduleRegistry implements JournaledState {
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         byName.values()
-                .forEach(schedule -> statements.add(to -> {
+                .forEach(schedule -> statements.add(journalEffectWriter -> {
                     if (byName.get(schedule.name()) == schedule) {
-                        new CronScheduleRecordEncoder(to).created(fields(schedule), true);
+                        new CronScheduleRecordEncoder(journalEffectWriter).created(fields(schedule), true);
                     }
                 }));
         return statements;

@@ -46,7 +46,7 @@ public final class CronScheduler {
     private final ProducerThrottle throttle;
     private final EpochClock clock;
     private final CronScheduleRegistry schedules;
-    private final DuplicateSendDetector producers;
+    private final DuplicateSendDetector duplicateDetector;
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
     private final JournalEffectWriter effects;
@@ -64,7 +64,7 @@ public final class CronScheduler {
             FlowControl flow,
             EpochClock clock,
             CronScheduleRegistry schedules,
-            DuplicateSendDetector producers,
+            DuplicateSendDetector duplicateDetector,
             DestinationRegistry destinations,
             SentMessageRouter router,
             JournalEffectWriter effects) {
@@ -72,7 +72,7 @@ public final class CronScheduler {
         this.flow = flow;
         this.clock = clock;
         this.schedules = schedules;
-        this.producers = producers;
+        this.duplicateDetector = duplicateDetector;
         this.destinations = destinations;
         this.router = router;
         this.effects = effects;
@@ -81,7 +81,7 @@ public final class CronScheduler {
 
     /** Called when the broker starts serving. */
     public void begin() {
-        schedules.all().forEach(schedule -> producers.adopt(schedule.number()));
+        schedules.all().forEach(schedule -> duplicateDetector.adopt(schedule.number()));
         arm();
     }
 
@@ -93,7 +93,7 @@ public final class CronScheduler {
     public void add(CronSchedule schedule) {
         long nowMs = clock.time();
         schedules.add(schedule, effects, nowMs);
-        producers.advance(schedule.number(), nowMs, effects.lastPosition());
+        duplicateDetector.advance(schedule.number(), nowMs, effects.lastPosition());
         arm();
     }
 
@@ -104,7 +104,7 @@ public final class CronScheduler {
             flow.forget(late.awaited, late);
         }
         schedules.remove(schedule, effects);
-        if (producers.forget(schedule.number())) {
+        if (duplicateDetector.forget(schedule.number())) {
             effects.producerForgotten(schedule.number());
         }
     }
@@ -112,7 +112,7 @@ public final class CronScheduler {
     /** When a schedule is due next, 0 for never. */
     public long nextMs(CronSchedule schedule) {
         long next = nextMs.computeIfAbsent(schedule.number(), number -> {
-            Instant due = schedule.cron().next(Instant.ofEpochMilli(producers.lastSequence(number)));
+            Instant due = schedule.cron().next(Instant.ofEpochMilli(duplicateDetector.lastSequence(number)));
             return due == null ? NEVER : due.toEpochMilli();
         });
         return next == NEVER ? 0 : next;
@@ -193,9 +193,9 @@ public final class CronScheduler {
             if (throttle.isDiskFull()) {
                 throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            SendDestination target =
+            SendDestination destination =
                     destinations.target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
-            DestinationSendGate intake = target.sendGate();
+            DestinationSendGate intake = destination.sendGate();
             if (intake != null && !intake.isOpen()) {
                 postpone(schedule, intake, intake.describe());
                 return false;
@@ -203,8 +203,8 @@ public final class CronScheduler {
             throttle.heap()
                     .charge(
                             HeapBudget.Use.STORAGE,
-                            (long) ObjectSizeEstimates.ENTRY * target.queues().size());
-            send(schedule, target, dueMs, nowMs);
+                            (long) ObjectSizeEstimates.ENTRY * destination.queues().size());
+            send(schedule, destination, dueMs, nowMs);
             return true;
         } catch (RequestRejectedException e) {
             postpone(schedule, null, e.getMessage());
@@ -237,19 +237,19 @@ public final class CronScheduler {
                 schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
     }
 
-    private void send(CronSchedule schedule, SendDestination target, long dueMs, long nowMs)
+    private void send(CronSchedule schedule, SendDestination destination, long dueMs, long nowMs)
             throws RequestRejectedException {
         // Earlier versions stored schedules without this check.
         ScheduleSizeValidator.check(schedule.properties(), schedule.body());
         StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);
-        throttle.checkRoomFor(encoded, target.queues().size());
+        throttle.checkRoomFor(encoded, destination.queues().size());
         boolean isRecorded =
-                router.publish(target, encoded, null, new ProducerSequence(schedule.number(), dueMs), true);
+                router.publish(destination, encoded, null, new ProducerSequence(schedule.number(), dueMs), true);
         if (!isRecorded) {
             // The topic has no subscription, or there is no journal.
             effects.producerAdvanced(schedule.number(), dueMs);
         }
-        producers.advance(schedule.number(), dueMs, effects.lastPosition());
+        duplicateDetector.advance(schedule.number(), dueMs, effects.lastPosition());
         nextMs.remove(schedule.number());
         OverdueSchedule late = overdue.get(schedule.number());
         if (late != null) {

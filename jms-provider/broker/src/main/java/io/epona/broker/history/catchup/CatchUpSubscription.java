@@ -58,9 +58,9 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private final MessageQueue queue;
     private final Topic topic;
     /** The filter that applies once the subscription has caught up. */
-    private final SubscriptionFilter admission;
+    private final SubscriptionFilter filter;
 
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final List<Runnable> waiters = new ArrayList<>(1);
     /** Whether messages keep their numbers, and thus their age. They do not where an age limit would evict them. */
     private final boolean keepsNumbers;
@@ -106,7 +106,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         this.topic = topic;
         this.history = history;
         history.keepPinned();
-        this.admission = topic.withhold(queue);
+        this.filter = topic.withhold(queue);
         this.keepsNumbers = !hasAgeLimit && !hasLaterMessage(queue, history.number());
         this.isReferring = keepsNumbers && !queue.isDurable();
         this.historyEnd = isReferring ? Long.MAX_VALUE : 0;
@@ -202,7 +202,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     /** Switches the subscription to live messages. */
     void switchToLive() {
         historyEnd = isReferring ? router.lastNumber() : 0;
-        topic.admit(queue, admission);
+        topic.admit(queue, filter);
         end();
     }
 
@@ -252,7 +252,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             router.addByReference(queue, found, history.number(), history.position(), dueMs);
         } else {
             long number = keepsNumbers ? history.number() : router.takeNumber();
-            router.storeFromHistory(queue, rewriter.replayToOriginal(found, dueMs), number);
+            router.storeFromHistory(queue, copier.replayToOriginal(found, dueMs), number);
         }
     }
 }

@@ -44,10 +44,10 @@ public final class SubscriptionCatchUpCoordinator {
     private final MessageHistoryMetadata metadata;
     private final JournalEffectWriter effects;
     private final SubscriptionProgressStore progress;
-    private final SendDestinationRegistry targets;
+    private final SendDestinationRegistry sendDestinations;
     private final MessageAges ages;
     private final ProducerThrottle throttle;
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final DeliveryScheduler deliveries;
     private final EpochClock clock;
     private final boolean isDurable;
@@ -61,11 +61,11 @@ public final class SubscriptionCatchUpCoordinator {
             SentMessageRouter router,
             MessageHistoryMetadata metadata,
             JournalEffectWriter effects,
-            DuplicateSendDetector producers,
+            DuplicateSendDetector duplicateDetector,
             MessageAges ages,
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
-            IndexedJournal log,
+            IndexedJournal journal,
             EpochClock clock,
             boolean isDurable) {
         this.isDurable = isDurable;
@@ -74,11 +74,11 @@ public final class SubscriptionCatchUpCoordinator {
         this.router = router;
         this.metadata = metadata;
         this.effects = effects;
-        this.progress = new SubscriptionProgressStore(producers, effects);
-        this.targets = destinations.targets();
+        this.progress = new SubscriptionProgressStore(duplicateDetector, effects);
+        this.sendDestinations = destinations.sendDestinations();
         this.ages = ages;
         this.throttle = throttle;
-        this.log = log;
+        this.journal = journal;
         this.deliveries = deliveries;
         this.clock = clock;
     }
@@ -93,24 +93,24 @@ public final class SubscriptionCatchUpCoordinator {
             if (merged != 0) {
                 startSeek(queue, reopen(subscription, merged));
             } else if (caughtUp != 0) {
-                startCatchUp(queue, subscription.terms(), reopen(subscription, caughtUp));
+                startCatchUp(queue, subscription.definition(), reopen(subscription, caughtUp));
             }
         }
     }
 
     private MessageHistoryReader reopen(DurableSubscription subscription, long after) {
-        SendDestination topic = targets.of(subscription.topic());
+        SendDestination topic = sendDestinations.of(subscription.topic());
         long complete = metadata.completeAfter(topic.number());
         if (after < complete) {
             SubscriptionProgressStore.logLoss(
                     subscription.queue(), "messages were dropped from the log before they were read");
             progress.clear(SubscriptionCatchUpProgress.SKIP_TO, subscription.queue());
         }
-        return open(subscription.topic(), subscription.terms().selector(), Math.max(after, complete));
+        return open(subscription.topic(), subscription.definition().selector(), Math.max(after, complete));
     }
 
     private MessageHistoryReader open(Topic topic, MessageSelector selector, long after) {
-        return new MessageHistoryReader(log, metadata, targets.of(topic), selector, after);
+        return new MessageHistoryReader(journal, metadata, sendDestinations.of(topic), selector, after);
     }
 
     /**
@@ -147,15 +147,15 @@ public final class SubscriptionCatchUpCoordinator {
         if (after > Math.max(now, router.lastNumber())) {
             throw rejection("time is not in the past: from=" + MessageHistoryReader.timeOf(after) + " now="
                     + MessageHistoryReader.timeOf(now));
-        } else if (!targets.isRetained(topic)) {
+        } else if (!sendDestinations.isRetained(topic)) {
             throw rejection("topic has no retention: topic=" + topic.name()
                     + " remedy=\"epona destinations set topic://" + topic.name() + " retentionMs=86400000\"");
         }
-        SendDestination target = targets.of(topic);
+        SendDestination destination = sendDestinations.of(topic);
         if (from == Beginning.OLDEST) {
-            return Math.max(after, metadata.oldestStart(target.number(), target.isQueue(), target.name()));
+            return Math.max(after, metadata.oldestStart(destination.number(), destination.isQueue(), destination.name()));
         }
-        MessageHistoryReader.requireComplete(metadata, target, after);
+        MessageHistoryReader.requireComplete(metadata, destination, after);
         return after;
     }
 
@@ -168,17 +168,17 @@ public final class SubscriptionCatchUpCoordinator {
      *
      * @param history the history to start with; null to start with live messages
      */
-    public MessageQueue create(SubscriptionKey key, SubscriptionDefinition terms, MessageHistoryReader history)
+    public MessageQueue create(SubscriptionKey key, SubscriptionDefinition definition, MessageHistoryReader history)
             throws RequestRejectedException {
         if (history == null) {
-            return destinations.createSubscription(key, terms).queue();
+            return destinations.createSubscription(key, definition).queue();
         }
         // One record group: after a crash the subscription exists with its start position, or not at all.
         MessageQueue[] created = new MessageQueue[1];
         effects.joinNext(
-                () -> created[0] = destinations.createSubscription(key, terms).queue());
+                () -> created[0] = destinations.createSubscription(key, definition).queue());
         progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, created[0], history.number());
-        startCatchUp(created[0], terms, history);
+        startCatchUp(created[0], definition, history);
         return created[0];
     }
 
@@ -186,7 +186,7 @@ public final class SubscriptionCatchUpCoordinator {
     public void seekToEnd(DurableSubscription subscription) throws RequestRejectedException {
         deliveries.discard(subscription.queue());
         effects.joinNext(() -> destinations.deleteSubscription(subscription));
-        create(subscription.key(), subscription.terms(), null);
+        create(subscription.key(), subscription.definition(), null);
     }
 
     /**
@@ -199,7 +199,7 @@ public final class SubscriptionCatchUpCoordinator {
     public void seek(DurableSubscription subscription, long after, boolean mayGoForwards, Consumer<String> onDone) {
         MessageQueue queue = subscription.queue();
         MessageHistoryReader reader =
-                open(subscription.topic(), subscription.terms().selector(), after);
+                open(subscription.topic(), subscription.definition().selector(), after);
         // One record group: after a crash either the previous operation continues, or this seek does.
         effects.joinNext(() -> {
             if (seeks.containsKey(queue)) {
@@ -227,7 +227,7 @@ public final class SubscriptionCatchUpCoordinator {
                 progress,
                 clock,
                 deliveries,
-                targets.backlogs(),
+                sendDestinations.backlogs(),
                 () -> seeks.remove(queue));
         seeks.put(queue, seek);
         return seek;
@@ -238,11 +238,11 @@ public final class SubscriptionCatchUpCoordinator {
      *
      * @return the number up to which its messages come from history without being marked as such
      */
-    public LongSupplier startCatchUp(MessageQueue queue, SubscriptionDefinition terms, MessageHistoryReader history) {
+    public LongSupplier startCatchUp(MessageQueue queue, SubscriptionDefinition definition, MessageHistoryReader history) {
         CatchUpSubscription catchUp = new CatchUpSubscription(
                 queue,
-                terms.topic(),
-                targets.limitsAge(terms.topic()),
+                definition.topic(),
+                sendDestinations.limitsAge(definition.topic()),
                 history,
                 loop,
                 throttle,
@@ -250,7 +250,7 @@ public final class SubscriptionCatchUpCoordinator {
                 effects,
                 progress,
                 clock,
-                log.journal(),
+                journal.journal(),
                 () -> catchUps.remove(queue));
         catchUps.put(queue, catchUp);
         catchUp.schedule();

@@ -12,33 +12,33 @@ import io.epona.logging.AsyncLogger;
 final class SubscriptionProgressStore {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SubscriptionCatchUpCoordinator.class);
 
-    private final DuplicateSendDetector producers;
+    private final DuplicateSendDetector duplicateDetector;
     private final JournalEffectWriter effects;
 
-    SubscriptionProgressStore(DuplicateSendDetector producers, JournalEffectWriter effects) {
-        this.producers = producers;
+    SubscriptionProgressStore(DuplicateSendDetector duplicateDetector, JournalEffectWriter effects) {
+        this.duplicateDetector = duplicateDetector;
         this.effects = effects;
     }
 
     /** The recorded message number, 0 if there is none. */
     long get(SubscriptionCatchUpProgress progress, MessageQueue queue) {
-        return producers.lastSequence(progress.producerOf(queue));
+        return duplicateDetector.lastSequence(progress.producerOf(queue));
     }
 
     /** Like {@link #get}, after recovery. Keeps the progress from being forgotten as an abandoned producer's. */
     long adopt(SubscriptionCatchUpProgress progress, MessageQueue queue) {
-        producers.adopt(progress.producerOf(queue));
+        duplicateDetector.adopt(progress.producerOf(queue));
         return get(progress, queue);
     }
 
     /** Journals a subscription's progress, which ends the record group. */
     void record(SubscriptionCatchUpProgress progress, MessageQueue queue, long number) {
         effects.producerAdvanced(progress.producerOf(queue), number);
-        producers.advance(progress.producerOf(queue), number, effects.lastPosition());
+        duplicateDetector.advance(progress.producerOf(queue), number, effects.lastPosition());
     }
 
     void clear(SubscriptionCatchUpProgress progress, MessageQueue queue) {
-        if (queue.isDurable() && producers.forget(progress.producerOf(queue))) {
+        if (queue.isDurable() && duplicateDetector.forget(progress.producerOf(queue))) {
             effects.producerForgotten(progress.producerOf(queue));
         }
     }

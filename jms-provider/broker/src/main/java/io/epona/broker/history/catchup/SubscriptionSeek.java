@@ -50,7 +50,7 @@ final class SubscriptionSeek {
     private final Runnable onEnd;
     private final MessageQueue queue;
     private final MessageHistoryReader reader;
-    private final EncodedMessageCopier rewriter = new EncodedMessageCopier();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final List<Runnable> waiters = new ArrayList<>(1);
     private BrokerEventLoop.Timer waitTimer;
     private int skipPriority = MessageQueue.PRIORITIES - 1;
@@ -157,7 +157,7 @@ final class SubscriptionSeek {
             // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
             QueueObserverView.release(queue);
             long dueMs = reader.dueMs(clock.time());
-            router.storeFromHistory(queue, rewriter.replayToOriginal(reader.message(), dueMs), reader.number());
+            router.storeFromHistory(queue, copier.replayToOriginal(reader.message(), dueMs), reader.number());
         }
     }
 
@@ -171,19 +171,19 @@ final class SubscriptionSeek {
     /** @return whether all messages that are to be skipped have been removed */
     private boolean skipSome() {
         long last = progress.get(SubscriptionCatchUpProgress.SKIP_TO, queue);
-        QueueIterator walk = new QueueIterator(queue, last, skipPriority, skipNumber);
+        QueueIterator iterator = new QueueIterator(queue, last, skipPriority, skipNumber);
         QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
         List<QueueEntryChunk> chunks = new ArrayList<>();
         IntArrayList indexes = new IntArrayList();
-        while (chunks.size() < SKIP_LIMIT && walk.next(budget)) {
-            if (walk.chunk().dueMs(walk.index()) == 0) {
-                chunks.add(walk.chunk());
-                indexes.addInt(walk.index());
+        while (chunks.size() < SKIP_LIMIT && iterator.next(budget)) {
+            if (iterator.chunk().dueMs(iterator.index()) == 0) {
+                chunks.add(iterator.chunk());
+                indexes.addInt(iterator.index());
             }
         }
-        skipPriority = walk.priority();
-        skipNumber = walk.number();
+        skipPriority = iterator.priority();
+        skipNumber = iterator.number();
         LongArrayList removed = new LongArrayList();
         for (int i = 0; i < chunks.size(); i++) {
             deliveries.statistics().trace().onLeft(queue, chunks.get(i).number(indexes.getInt(i)), "removed");
@@ -191,7 +191,7 @@ final class SubscriptionSeek {
         }
         deliveries.statistics().onTaken(queue, chunks.size());
         effects.messagesRemoved(queue.number(), removed, true);
-        return walk.isAtEnd();
+        return iterator.isAtEnd();
     }
 
     /** Ends the seek at its current position. */

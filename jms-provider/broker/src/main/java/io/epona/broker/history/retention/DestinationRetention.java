@@ -45,13 +45,13 @@ public final class DestinationRetention implements HistoryArchiver {
 
     private final JournalEffectWriter effects;
     private final BrokerEventLoop loop;
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final MessageHistoryMetadata history;
     private final HistoryArchive archive;
     private final EpochClock clock;
     private final MessageAges ages;
-    private final RetentionPolicyTracker destinations;
+    private final RetentionPolicyTracker policies;
     private final RetainedSizeCounter counter;
 
     /** Null unless the oldest segment is being archived. */
@@ -80,19 +80,19 @@ public final class DestinationRetention implements HistoryArchiver {
             MessageAges ages,
             MessageHistoryMetadata history,
             JournalEffectWriter effects,
-            IndexedJournal log,
+            IndexedJournal indexedJournal,
             BrokerEventLoop loop,
             EpochClock clock) {
         this.effects = effects;
-        this.log = log;
-        this.journal = log.journal();
+        this.indexedJournal = indexedJournal;
+        this.journal = indexedJournal.journal();
         this.history = history;
         this.archive = history.archive();
         this.clock = clock;
         this.ages = ages;
         this.loop = loop;
-        destinations = new RetentionPolicyTracker(registry, numbers, history);
-        counter = new RetainedSizeCounter(history, numbers, log, destinations, loop);
+        policies = new RetentionPolicyTracker(registry, numbers, history);
+        counter = new RetainedSizeCounter(history, numbers, indexedJournal, policies, loop);
         router.setAppendListener(counter::onAppended);
         seenAppended = journal.appendPosition();
     }
@@ -109,7 +109,7 @@ public final class DestinationRetention implements HistoryArchiver {
         if (pass != null && pass.segmentEnd() <= journal.oldestPosition()) {
             pass = null;
         }
-        if (destinations.update(pass == null ? 0 : pass.last())) {
+        if (policies.update(pass == null ? 0 : pass.last())) {
             totals = null;
         }
         long incoming = journal.appendPosition() - seenAppended;
@@ -133,7 +133,7 @@ public final class DestinationRetention implements HistoryArchiver {
 
     @Override
     public boolean isEnabled() {
-        return effects.format().allows(HistoryArchiveRecordEncoder.VERSION);
+        return effects.versions().allows(HistoryArchiveRecordEncoder.VERSION);
     }
 
     @Override
@@ -177,7 +177,7 @@ public final class DestinationRetention implements HistoryArchiver {
         boolean isOldestRetained = false;
         long nextExpiryMs = Long.MAX_VALUE;
         for (RetainedDestination each : archive.all()) {
-            destinations.updateIfDeleted(each);
+            policies.updateIfDeleted(each);
             long expired = each.expiredUpTo(nowMs, ages);
             length += each.retainedLengthAfter(expired);
             nextExpiryMs = Math.min(nextExpiryMs, each.sizes().nextExpiryMs(expired, each.retention()));
@@ -229,7 +229,7 @@ public final class DestinationRetention implements HistoryArchiver {
         }
         totals = computeTotals(clock.time());
         new HistoryTruncator(journal, archive, ages).truncate(last, totals.timeMs(), totals.length(), isDiskFilling);
-        pass = new SegmentArchivePass(history, effects, log, destinations, last);
+        pass = new SegmentArchivePass(history, effects, indexedJournal, policies, last);
         return true;
     }
 }

@@ -35,10 +35,10 @@ final class RetainedSizeCounter {
 
     private final MessageHistoryMetadata history;
     private final MessageNumberSequence numbers;
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final HistoryArchive archive;
-    private final RetentionPolicyTracker destinations;
+    private final RetentionPolicyTracker policies;
     private final BrokerEventLoop loop;
 
     /** The destination, number and length of each message that was appended since the last step. */
@@ -57,15 +57,15 @@ final class RetainedSizeCounter {
     RetainedSizeCounter(
             MessageHistoryMetadata history,
             MessageNumberSequence numbers,
-            IndexedJournal log,
-            RetentionPolicyTracker destinations,
+            IndexedJournal indexedJournal,
+            RetentionPolicyTracker policies,
             BrokerEventLoop loop) {
         this.history = history;
         this.numbers = numbers;
-        this.log = log;
-        this.journal = log.journal();
+        this.indexedJournal = indexedJournal;
+        this.journal = indexedJournal.journal();
         this.archive = history.archive();
-        this.destinations = destinations;
+        this.policies = policies;
         this.loop = loop;
     }
 
@@ -131,14 +131,14 @@ final class RetainedSizeCounter {
         boolean isDropped = scanner != null && (position() < journal.oldestPosition() || scanner.isLost());
         if (scanner == null || isDropped || scannedUpTo != archive.countedUpTo()) {
             scannedUpTo = archive.countedUpTo();
-            scanner = JournalMessageScanner.ofAllAppended(log, history, scannedUpTo);
+            scanner = JournalMessageScanner.ofAllAppended(indexedJournal, history, scannedUpTo);
         }
         boolean isComplete = false;
         try {
             boolean reachesEnd = scanner.extend(length);
             scanner.refill(length);
             while (scanner.next(Long.MAX_VALUE)) {
-                RetainedDestination destination = destinations.destinationOf(scanner.message(), scanner.found());
+                RetainedDestination destination = policies.destinationOf(scanner.message(), scanner.found());
                 if (destination != null) {
                     destination.count(scanner.found(), scanner.message().length(), journal.segmentLength());
                     wakeLater();

@@ -114,9 +114,9 @@ final class RetentionPolicyTracker {
             retained.setRetention(retention);
             // Registers the name, by which destinationOf finds it.
             if (isQueue) {
-                destinations.targets().of(queue);
+                destinations.sendDestinations().of(queue);
             } else {
-                destinations.targets().of(topic);
+                destinations.sendDestinations().of(topic);
             }
         }
     }
@@ -134,14 +134,14 @@ final class RetentionPolicyTracker {
         if (!encoded.wrap(message.buffer(), message.offset(), message.length())) {
             return null;
         }
-        SendDestination target = destinations
-                .targets()
+        SendDestination destination = destinations
+                .sendDestinations()
                 .find(
                         message.buffer(),
                         encoded.offset(MessagePart.DESTINATION),
                         encoded.length(MessagePart.DESTINATION),
                         encoded.isForQueue());
-        RetainedDestination retained = target == null ? null : archive.find(target.number());
+        RetainedDestination retained = destination == null ? null : archive.find(destination.number());
         return retained != null && number > history.deletedUpTo(retained.isQueue(), retained.name()) ? retained : null;
     }
 }

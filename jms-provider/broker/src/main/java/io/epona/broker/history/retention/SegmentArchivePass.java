@@ -29,7 +29,7 @@ final class SegmentArchivePass {
 
     private final Journal journal;
     private final HistoryArchive archive;
-    private final RetentionPolicyTracker destinations;
+    private final RetentionPolicyTracker policies;
     private final HistoryRunWriter writer;
     private final long segmentEnd;
     private final long last;
@@ -51,12 +51,12 @@ final class SegmentArchivePass {
     SegmentArchivePass(
             MessageHistoryMetadata history,
             JournalEffectWriter effects,
-            IndexedJournal log,
-            RetentionPolicyTracker destinations,
+            IndexedJournal indexedJournal,
+            RetentionPolicyTracker policies,
             long last) {
-        this.journal = log.journal();
+        this.journal = indexedJournal.journal();
         this.archive = history.archive();
-        this.destinations = destinations;
+        this.policies = policies;
         this.writer = new HistoryRunWriter(history, effects, journal);
         this.segmentEnd = journal.oldestEndPosition();
         this.last = last;
@@ -65,7 +65,7 @@ final class SegmentArchivePass {
             first = Math.min(first, each.sizes().firstAfter(each.archivedUpTo()));
         }
         if (first <= last) {
-            scanner = JournalMessageScanner.ofAllAppended(log, history, first - 1);
+            scanner = JournalMessageScanner.ofAllAppended(indexedJournal, history, first - 1);
             scanner.close();
         }
     }
@@ -107,7 +107,7 @@ final class SegmentArchivePass {
         try {
             scanner.refill(length);
             while (!isFlushing && journal.appendPosition() < appendLimit && nextMessage()) {
-                RetainedDestination destination = destinations.destinationOf(scanner.message(), scanner.found());
+                RetainedDestination destination = policies.destinationOf(scanner.message(), scanner.found());
                 if (destination != null && scanner.found() > destination.archivedUpTo()) {
                     add(
                             destination,

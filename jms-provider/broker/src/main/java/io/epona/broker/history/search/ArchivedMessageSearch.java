@@ -23,13 +23,13 @@ public final class ArchivedMessageSearch {
      * @param query an index query for the wanted messages, though others may be returned too; null for all
      */
     public ArchivedMessageSearch(
-            IndexedJournal log,
+            IndexedJournal journal,
             MessageHistoryMetadata history,
             long after,
             MessageIndexQuery query,
             Predicate<RetainedDestination> isWanted) {
         this.history = history;
-        this.runs = new HistoryRunScanner(log, history, query);
+        this.runs = new HistoryRunScanner(journal, history, query);
         this.isWanted = isWanted;
         this.after = after;
         this.isAtEnd = !history.archive().hasRuns();

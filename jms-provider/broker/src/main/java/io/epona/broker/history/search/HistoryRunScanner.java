@@ -23,7 +23,7 @@ final class HistoryRunScanner {
     /** The cost of a run that the index rules out, as the number of log bytes that could be read in the same time. */
     private static final int SKIP_COST = 256;
 
-    private final IndexedJournal log;
+    private final IndexedJournal indexedJournal;
     private final MessageHistoryMetadata history;
     private final QueryIndexPrefilter prefilter;
     private final JournalRecordView record = new JournalRecordView();
@@ -42,10 +42,10 @@ final class HistoryRunScanner {
     private boolean isAtEnd = true;
 
     /** @param query an index query for the wanted messages, though others may be returned too; null for all */
-    HistoryRunScanner(IndexedJournal log, MessageHistoryMetadata history, MessageIndexQuery query) {
-        this.log = log;
+    HistoryRunScanner(IndexedJournal indexedJournal, MessageHistoryMetadata history, MessageIndexQuery query) {
+        this.indexedJournal = indexedJournal;
         this.history = history;
-        this.prefilter = new QueryIndexPrefilter(log, query);
+        this.prefilter = new QueryIndexPrefilter(indexedJournal, query);
     }
 
     /** @param mustBeComplete whether a gap fails the scan, instead of being skipped */
@@ -88,7 +88,7 @@ final class HistoryRunScanner {
 
     private void requireIntact() {
         if (!messages.message().isIntact()) {
-            log.reportDamage(run.position());
+            indexedJournal.reportDamage(run.position());
             throw JournalFailedException.damage(
                     "checksum of a retained message does not match: position=" + run.position());
         }
@@ -108,7 +108,7 @@ final class HistoryRunScanner {
             isAtEnd = true;
         } else if (isExact && next.after() > number) {
             throw skipGap(next.after());
-        } else if (next.position() < log.journal().oldestPosition()) {
+        } else if (next.position() < indexedJournal.journal().oldestPosition()) {
             throw skipGap(next.last());
         } else if (!prefilter.mayMatch(next.position(), budget)) {
             number = next.last();
@@ -124,7 +124,7 @@ final class HistoryRunScanner {
     }
 
     private void load(HistoryRun next) {
-        Journal journal = log.journal();
+        Journal journal = indexedJournal.journal();
         try {
             journal.read(next.position(), record);
         } catch (JournalFailedException e) {

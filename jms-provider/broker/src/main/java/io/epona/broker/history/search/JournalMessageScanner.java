@@ -65,7 +65,7 @@ public final class JournalMessageScanner {
     private long anchor;
 
     private boolean isAtEnd;
-    private IndexedJournalScan walk;
+    private IndexedJournalScan scan;
 
     /** Start positions of the large transactions that began after the first message, by transaction number. */
     private final Long2LongHashMap transactionStarts = new Long2LongHashMap(NONE);
@@ -86,22 +86,22 @@ public final class JournalMessageScanner {
      * @param query an index query for the wanted messages, though others may be returned too; null for all
      */
     public JournalMessageScanner(
-            IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query) {
-        this(log, history, after, query, ANY_DESTINATION);
+            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after, MessageIndexQuery query) {
+        this(indexedJournal, history, after, query, ANY_DESTINATION);
     }
 
     private JournalMessageScanner(
-            IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
-        this.journal = log.journal();
+            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
+        this.journal = indexedJournal.journal();
         this.history = history;
         this.query = query;
         this.destination = destination;
-        pin = log.pins().newPin();
+        pin = indexedJournal.pins().newPin();
         number = after;
         firstNumber = after;
         end = destination == ANY_DESTINATION ? journal.durablePosition() : journal.appendPosition();
         anchor = history.segments().startFor(after);
-        walk = pin.walk(anchor, end, query);
+        scan = pin.walk(anchor, end, query);
     }
 
     /**
@@ -109,15 +109,15 @@ public final class JournalMessageScanner {
      * destination.
      */
     static JournalMessageScanner ofDestination(
-            IndexedJournal log, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
-        return new JournalMessageScanner(log, history, after, query, destination);
+            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
+        return new JournalMessageScanner(indexedJournal, history, after, query, destination);
     }
 
     /** Creates a scanner of all destinations that also reads records that are not durable yet. */
-    public static JournalMessageScanner ofAllAppended(IndexedJournal log, MessageHistoryMetadata history, long after) {
-        JournalMessageScanner scanner = new JournalMessageScanner(log, history, after, null);
+    public static JournalMessageScanner ofAllAppended(IndexedJournal indexedJournal, MessageHistoryMetadata history, long after) {
+        JournalMessageScanner scanner = new JournalMessageScanner(indexedJournal, history, after, null);
         scanner.end = scanner.journal.appendPosition();
-        scanner.walk = scanner.pin.walk(scanner.anchor, scanner.end, null);
+        scanner.scan = scanner.pin.walk(scanner.anchor, scanner.end, null);
         return scanner;
     }
 
@@ -153,10 +153,10 @@ public final class JournalMessageScanner {
      * @return whether the scan now ends at the append position
      */
     public boolean extend(int length) {
-        if (end < journal.appendPosition() && end - walk.position() <= length) {
+        if (end < journal.appendPosition() && end - scan.position() <= length) {
             end = journal.appendPosition();
             if (transaction == NONE) {
-                walk = pin.walk(walk.position(), end, query);
+                scan = pin.walk(scan.position(), end, query);
                 isAtEnd = false;
             }
         }
@@ -179,16 +179,16 @@ public final class JournalMessageScanner {
                 }
                 continue;
             }
-            long position = walk.position();
+            long position = scan.position();
             boolean isFound = nextRecord();
-            if (transaction == NONE && walk.passedNumber() > number) {
-                number = walk.passedNumber();
+            if (transaction == NONE && scan.passedNumber() > number) {
+                number = scan.passedNumber();
                 anchor = position;
                 isAtEnd = number > last && copiesEnd == 0;
             }
             if (isFound && (transaction == NONE ? isNext(last) : isOfTransaction(last))) {
                 return true;
-            } else if (!isFound && walk.isAtEnd()) {
+            } else if (!isFound && scan.isAtEnd()) {
                 leave();
             }
         }
@@ -201,12 +201,12 @@ public final class JournalMessageScanner {
     /** After it has thrown for a damaged batch, the scan continues with the batch's unharmed messages. */
     private boolean nextRecord() {
         try {
-            boolean isFound = walk.next(record, budget);
+            boolean isFound = scan.next(record, budget);
             recordPosition = isFound ? record.position() : recordPosition;
             return isFound;
         } catch (JournalFailedException e) {
-            if (e.isDamage() && transaction == NONE && message.readDamaged(journal, walk.damagedPosition())) {
-                recordPosition = walk.damagedPosition();
+            if (e.isDamage() && transaction == NONE && message.readDamaged(journal, scan.damagedPosition())) {
+                recordPosition = scan.damagedPosition();
             }
             throw e;
         }
@@ -229,7 +229,7 @@ public final class JournalMessageScanner {
             isAtEnd = true;
         } else {
             transaction = NONE;
-            walk = pin.walk(returnPosition, end, query);
+            scan = pin.walk(returnPosition, end, query);
         }
     }
 
@@ -265,11 +265,11 @@ public final class JournalMessageScanner {
         if (!isBehind && isToBeRead(committed.transaction())) {
             transaction = committed.transaction();
             shift = committed.shift();
-            returnPosition = walk.position();
+            returnPosition = scan.position();
             anchor = recordPosition;
             long start = transactionStarts.remove(transaction);
             transactionStart = start == NONE ? history.segments().startFor(transaction - 1) : start;
-            walk = pin.walk(transactionStart, anchor, query);
+            scan = pin.walk(transactionStart, anchor, query);
         }
     }
 
@@ -329,7 +329,7 @@ public final class JournalMessageScanner {
 
     /** The position of the first record that has not been read to its end. */
     private long unreadPosition() {
-        return message.hasNext() ? recordPosition : walk.position();
+        return message.hasNext() ? recordPosition : scan.position();
     }
 
     /**

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * all use it. It reads the destination's runs first, and then the original records of later messages. Event loop only.
  */
 public final class MessageHistoryReader {
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final MessageHistoryMetadata history;
     private final SendDestination source;
     private final MessageSelector selector;
@@ -49,16 +49,16 @@ public final class MessageHistoryReader {
      *     from there
      */
     public MessageHistoryReader(
-            IndexedJournal log,
+            IndexedJournal journal,
             MessageHistoryMetadata history,
             SendDestination source,
             MessageSelector selector,
             long after) {
-        this.log = log;
+        this.journal = journal;
         this.history = history;
         this.source = source;
         this.selector = selector;
-        runsPin = log.pins().newPin();
+        runsPin = journal.pins().newPin();
         open(start(history, source, after));
     }
 
@@ -99,16 +99,16 @@ public final class MessageHistoryReader {
             openOriginals(after);
         } else {
             scanner = null;
-            runs = new HistoryRunScanner(log, history, log.queryFor(selector));
+            runs = new HistoryRunScanner(journal, history, journal.queryFor(selector));
             runs.start(source.number(), after, true);
-            runsPin.renew(log.journal().oldestPosition());
+            runsPin.renew(journal.journal().oldestPosition());
         }
     }
 
     /** @param after the runs have no later message, so the destination has none until the original records begin */
     private void openOriginals(long after) {
         long first = Math.max(after, history.originalsCompleteAfter(source.number()));
-        scanner = JournalMessageScanner.ofDestination(log, history, first, log.queryFor(selector), source.number());
+        scanner = JournalMessageScanner.ofDestination(journal, history, first, journal.queryFor(selector), source.number());
         if (!runsPin.isLeased()) {
             scanner.pin().keep();
         }
@@ -127,7 +127,7 @@ public final class MessageHistoryReader {
             scanner.refill(length);
         } else {
             budget.refill(length);
-            runsPin.renew(log.journal().oldestPosition());
+            runsPin.renew(journal.journal().oldestPosition());
         }
     }
 

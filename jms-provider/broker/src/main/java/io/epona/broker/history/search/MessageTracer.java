@@ -45,7 +45,7 @@ public final class MessageTracer {
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final byte[] id;
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final JournalReaderPins.Pin pin;
     private final ArchivedMessageSearch archive;
 
@@ -58,7 +58,7 @@ public final class MessageTracer {
     private final JournalMessageRecord message = new JournalMessageRecord();
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final TracedCopyClassifier copies;
+    private final TracedCopyClassifier classifier;
 
     /** The message numbers of the message and its copies. */
     private final LongHashSet numbers = new LongHashSet();
@@ -74,7 +74,7 @@ public final class MessageTracer {
     private final LongHashSet replayedNumbers = new LongHashSet();
 
     private MessageIndexQuery query;
-    private IndexedJournalScan walk;
+    private IndexedJournalScan scan;
     /** The destination to which a large transaction sent the message. */
     private PermissionScope sentTo;
 
@@ -88,29 +88,29 @@ public final class MessageTracer {
     }
 
     public MessageTracer(
-            IndexedJournal log,
+            IndexedJournal journal,
             MessageHistoryMetadata history,
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
             String messageId) {
-        this.log = log;
-        this.copies = new TracedCopyClassifier(log.journal());
+        this.journal = journal;
+        this.classifier = new TracedCopyClassifier(journal.journal());
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.id = messageId.getBytes(StandardCharsets.UTF_8);
-        this.end = log.journal().durablePosition();
+        this.end = journal.journal().durablePosition();
         this.query = MessageIndexQuery.messageId(messageId);
-        this.archive = new ArchivedMessageSearch(log, history, 0, query, each -> true);
-        this.pin = log.pins().newPin();
-        this.walk = pin.walk(log.journal().oldestPosition(), end, query);
+        this.archive = new ArchivedMessageSearch(journal, history, 0, query, each -> true);
+        this.pin = journal.pins().newPin();
+        this.scan = pin.walk(journal.journal().oldestPosition(), end, query);
     }
 
     public boolean isAtEnd() {
-        return walk.isAtEnd() && rows.isEmpty() && deliveryEvents.isEmpty();
+        return scan.isAtEnd() && rows.isEmpty() && deliveryEvents.isEmpty();
     }
 
     public boolean isLost() {
-        return !walk.isAtEnd() && walk.position() < log.journal().oldestPosition();
+        return !scan.isAtEnd() && scan.position() < journal.journal().oldestPosition();
     }
 
     /** Reads up to this many bytes of log, and adds the message's events to the page. */
@@ -120,21 +120,21 @@ public final class MessageTracer {
         while (archive.isAtEnd() && !page.isFull() && !isAtEnd()) {
             if (!rows.isEmpty()) {
                 Row row = rows.remove();
-                if (row.scope() == null || page.viewer().mayTrace(row.scope())) {
+                if (row.scope() == null || page.authorizer().mayTrace(row.scope())) {
                     page.add(row.timeMs(), row.event(), row.destination(), row.detail(), row.subscription());
                 }
-            } else if (walk.next(record, budget)) {
+            } else if (scan.next(record, budget)) {
                 add();
-            } else if (walk.isAtEnd()) {
+            } else if (scan.isAtEnd()) {
                 emitDeliveryEvents(Long.MAX_VALUE);
             } else {
                 break;
             }
         }
-        if (walk.isAtEnd()) {
+        if (scan.isAtEnd()) {
             pin.release();
         } else {
-            pin.renew(walk.position());
+            pin.renew(scan.position());
         }
     }
 
@@ -143,8 +143,8 @@ public final class MessageTracer {
             StoredMessage stored = archive.message();
             if (encoded.wrap(stored.buffer(), stored.offset(), stored.length())
                     && encoded.has(MessagePart.MESSAGE_ID, id)) {
-                copies.onUnclassifiedCopy(encoded);
-                if (copies.isReplayed(encoded)) {
+                classifier.onUnclassifiedCopy(encoded);
+                if (classifier.isReplayed(encoded)) {
                     replayedNumbers.add(archive.number());
                 }
                 long timeMs = TimeUnit.MICROSECONDS.toMillis(archive.number());
@@ -170,7 +170,7 @@ public final class MessageTracer {
             deliveryEvents.clear();
             deliveryEvents.addAll(all);
             query = query.orNumber(number);
-            walk = pin.walk(walk.position(), end, query);
+            scan = pin.walk(scan.position(), end, query);
         }
         return isNew;
     }
@@ -179,11 +179,11 @@ public final class MessageTracer {
     private void emitDeliveryEvents(long position) {
         while (!deliveryEvents.isEmpty() && deliveryEvents.peek().position() <= position) {
             DeliveryTraceEntry memory = deliveryEvents.remove();
-            DeliveryTrace.DeliveryTraceDetail event = memory.event();
-            lastEventByQueue.put(event.queue(), memory);
-            if (event.name().equals(DeliveryTrace.DELIVERED)) {
+            DeliveryTrace.DeliveryTraceDetail deliveryTraceDetail = memory.deliveryTraceDetail();
+            lastEventByQueue.put(deliveryTraceDetail.queue(), memory);
+            if (deliveryTraceDetail.name().equals(DeliveryTrace.DELIVERED)) {
                 rows.add(new Row(
-                        memory.timeMs(), event.name(), scope(event.queue()), name(event.queue()), event.detail()));
+                        memory.timeMs(), deliveryTraceDetail.name(), scope(deliveryTraceDetail.queue()), name(deliveryTraceDetail.queue()), deliveryTraceDetail.detail()));
             }
         }
     }
@@ -212,14 +212,14 @@ public final class MessageTracer {
         if (record.type() == PendingAddedDecoder.TEMPLATE_ID) {
             places.put(message.transaction(), message.number());
             sentTo = destination();
-            copies.onUnclassifiedCopy(encoded);
+            classifier.onUnclassifiedCopy(encoded);
             emit("sent", destination(), "in a transaction, not visible yet");
             return;
         }
         PermissionScope destination = destination();
-        boolean isNewlyReplayed = copies.isReplayed(encoded) && replayedNumbers.add(message.number());
+        boolean isNewlyReplayed = classifier.isReplayed(encoded) && replayedNumbers.add(message.number());
         if (follow(message.number())) {
-            TracedCopyClassifier.CopyEvent event = copies.classify(record, message.isAdded(), encoded);
+            TracedCopyClassifier.CopyEvent event = classifier.classify(record, message.isAdded(), encoded);
             emit(event.name(), destination, event.detail());
         } else if (isNewlyReplayed) {
             // A subscription's copy keeps the number.
@@ -265,8 +265,8 @@ public final class MessageTracer {
     private String reason(MessageQueue queue) {
         DeliveryTraceEntry memory = queue == null ? null : lastEventByQueue.get(queue.fullName());
         if (memory != null) {
-            boolean wasDelivered = memory.event().name().equals(DeliveryTrace.DELIVERED);
-            return wasDelivered ? "acknowledged" : memory.event().name();
+            boolean wasDelivered = memory.deliveryTraceDetail().name().equals(DeliveryTrace.DELIVERED);
+            return wasDelivered ? "acknowledged" : memory.deliveryTraceDetail().name();
         }
         String reasons = "acknowledged, expired, moved or removed";
         boolean isRemembered = queue == null || deliveries.isTraced(queue);

@@ -47,14 +47,14 @@ public final class StoredMessageSearch {
      * @param isWanted selects the destinations whose runs are read
      */
     public StoredMessageSearch(
-            IndexedJournal log,
+            IndexedJournal journal,
             MessageHistoryMetadata history,
             long after,
             long copiesAfter,
             MessageIndexQuery query,
             Predicate<RetainedDestination> isWanted) {
-        archived = new ArchivedMessageSearch(log, history, after, query, isWanted);
-        scanner = new JournalMessageScanner(log, history, after, query).includeCopies(copiesAfter);
+        archived = new ArchivedMessageSearch(journal, history, after, query, isWanted);
+        scanner = new JournalMessageScanner(journal, history, after, query).includeCopies(copiesAfter);
     }
 
     /** Sets how many journal bytes may be read next, and renews the pin. */

@@ -32,7 +32,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static final int CLOSED = 0;
 
     private final QueuePriorityLane[] lanes;
-    private final ConsumerDispatcher line;
+    private final ConsumerDispatcher dispatcher;
     private final Runnable onWork;
     private final LongRowHashTable table = new LongRowHashTable(WIDTH);
     /** Open consumers that have received grouped messages, by their owner numbers. */
@@ -51,16 +51,16 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private QueueEntryChunk ownChunk;
     private int ownIndex;
 
-    private MessageGroupAssignments(QueuePriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
+    private MessageGroupAssignments(QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, Runnable onWork) {
         this.lanes = lanes;
-        this.line = line;
+        this.dispatcher = dispatcher;
         this.onWork = onWork;
     }
 
     /** Enables message groups for these lanes. */
-    static MessageGroupAssignments enable(QueuePriorityLane[] lanes, ConsumerDispatcher line, Runnable onWork) {
-        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, line, onWork);
-        line.setGroups(groups);
+    static MessageGroupAssignments enable(QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, Runnable onWork) {
+        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, dispatcher, onWork);
+        dispatcher.setGroups(groups);
         for (QueuePriorityLane lane : lanes) {
             if (lane != null) {
                 lane.setGroups(groups);
@@ -125,7 +125,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             return next;
         }
         QueueConsumer owner = owners.get(owner(row));
-        boolean isReady = owner != null && !owner.isSelective() && owner.canAccept() && !line.isStandby(owner);
+        boolean isReady = owner != null && !owner.isSelective() && owner.canAccept() && !dispatcher.isStandby(owner);
         if (table.get(row, COUNTS) == 0) {
             boolean isStill = isReady && Math.abs(assignedEpoch(row)) == epoch && owner.priority() >= next.priority();
             return isStill ? owner : next;
@@ -150,7 +150,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
                 && owner(row) != NOBODY
                 && !consumer.takesGroupsSingly();
         boolean isCurrent = assignedEpoch(row) == CLOSED || Math.abs(assignedEpoch(row)) == epoch;
-        return isIts && (isCurrent || !consumer.maySettleFirst() || !line.hasCompetingConsumers());
+        return isIts && (isCurrent || !consumer.maySettleFirst() || !dispatcher.hasCompetingConsumers());
     }
 
     /** Assigns a message's group to the consumer that is about to receive it. The message is locked next. */
@@ -286,7 +286,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             for (QueuePriorityLane lane : lanes) {
                 isOffered |= lane != null && lane.offerSkipped(key);
             }
-            return line.offerSkipped(key) || isOffered;
+            return dispatcher.offerSkipped(key) || isOffered;
         }
         QueueConsumer owner = (int) counts == 0 ? owners.get(owner(row)) : null;
         if (owner == null) {
@@ -417,7 +417,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
                 return true;
             }
         }
-        return line.hasSelective();
+        return dispatcher.hasSelective();
     }
 
     /** Called when a consumer may continue with its groups without settling its messages first. */

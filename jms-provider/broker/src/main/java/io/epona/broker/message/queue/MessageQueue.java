@@ -24,7 +24,7 @@ public final class MessageQueue {
     private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
     private final QueueRecovery recovery = new QueueRecovery(this);
 
-    private NotYetDeliverableMessages withheld;
+    private NotYetDeliverableMessages notYetDeliverable;
 
     private boolean isScheduled;
     private boolean isCaughtUp;
@@ -312,7 +312,7 @@ public final class MessageQueue {
      * messages themselves are durable. Positions must not decrease between calls.
      */
     public void withhold(long firstNumber, long position) {
-        withheld = NotYetDeliverableMessages.plus(withheld, firstNumber, position);
+        notYetDeliverable = NotYetDeliverableMessages.plus(notYetDeliverable, firstNumber, position);
     }
 
     /**
@@ -321,7 +321,7 @@ public final class MessageQueue {
      * @return the first number that is still withheld
      */
     public long releaseWithheld(long durablePosition) {
-        return withheld == null ? NotYetDeliverableMessages.NONE : withheld.firstNumber(durablePosition);
+        return notYetDeliverable == null ? NotYetDeliverableMessages.NONE : notYetDeliverable.firstNumber(durablePosition);
     }
 
     void lock(QueueEntryChunk chunk, int index) {

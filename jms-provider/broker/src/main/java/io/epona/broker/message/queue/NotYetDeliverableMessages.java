@@ -22,9 +22,9 @@ final class NotYetDeliverableMessages {
 
     /** @param former null if nothing has been withheld yet */
     static NotYetDeliverableMessages plus(NotYetDeliverableMessages former, long firstNumber, long position) {
-        NotYetDeliverableMessages withheld = former == null ? new NotYetDeliverableMessages() : former;
-        withheld.add(firstNumber, position);
-        return withheld;
+        NotYetDeliverableMessages notYetDeliverable = former == null ? new NotYetDeliverableMessages() : former;
+        notYetDeliverable.add(firstNumber, position);
+        return notYetDeliverable;
     }
 
     /**

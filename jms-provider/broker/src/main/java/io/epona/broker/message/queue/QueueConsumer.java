@@ -11,7 +11,7 @@ public final class QueueConsumer {
     private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
 
     private final MessageQueue queue;
-    private final ConsumerDeliverySender target;
+    private final ConsumerDeliverySender sender;
     /** Null unless the consumer has a selector. */
     private final SelectorQueueCursor cursor;
 
@@ -46,8 +46,8 @@ public final class QueueConsumer {
     private boolean isInResumedBranch;
 
     /** Creates a consumer without a selector. */
-    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender target) {
-        this(queue, target, null);
+    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender) {
+        this(queue, sender, null);
     }
 
     /**
@@ -55,9 +55,9 @@ public final class QueueConsumer {
      *
      * @param filter selects its messages; null for all
      */
-    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender target, QueueEntryFilter filter) {
+    public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender, QueueEntryFilter filter) {
         this.queue = queue;
-        this.target = target;
+        this.sender = sender;
         this.cursor = filter == null ? null : queue.cursor(filter, this);
     }
 
@@ -162,7 +162,7 @@ public final class QueueConsumer {
 
     /** See {@link CpuCachePrefetcher}. */
     int prefetch() {
-        return inFlight.prefetch() + target.prefetch();
+        return inFlight.prefetch() + sender.prefetch();
     }
 
     boolean isSelective() {
@@ -178,12 +178,12 @@ public final class QueueConsumer {
                 && creditMessages > 0
                 && creditBytes > 0
                 && inFlight.count() < inFlightLimit
-                && target.isWritable();
+                && sender.isWritable();
     }
 
     /** Whether the transport accepts a message that was found for this consumer. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index) {
-        boolean isAdmitted = target.admits(chunk, index);
+        boolean isAdmitted = sender.admits(chunk, index);
         if (!isAdmitted && isSelective()) {
             cursor.onReturned(chunk, index);
         }
@@ -210,7 +210,7 @@ public final class QueueConsumer {
         creditMessages--;
         creditBytes -= chunk.length(index);
         inFlight.add(deliveryId, chunk, index);
-        target.deliver(deliveryId, chunk, index);
+        sender.deliver(deliveryId, chunk, index);
     }
 
     /**
@@ -283,7 +283,7 @@ public final class QueueConsumer {
     }
 
     Object session() {
-        return target.session();
+        return sender.session();
     }
 
     /** Whether the queue is exclusive and another consumer owns it or still has to settle messages. */

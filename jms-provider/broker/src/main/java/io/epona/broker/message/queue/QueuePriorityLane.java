@@ -19,7 +19,7 @@ final class QueuePriorityLane {
     private QueueEntryChunk last;
 
     /** Numbers of requeued messages; null until the first one. */
-    private MessageNumberRanges returned;
+    private MessageNumberRanges requeued;
 
     /** The cursor. The chunk is null while the cursor is past the last chunk. */
     private QueueEntryChunk cursorChunk;
@@ -155,7 +155,7 @@ final class QueuePriorityLane {
     void resetCursor() {
         cursorChunk = chunks.get(0);
         cursorIndex = 0;
-        returned = null;
+        requeued = null;
         skipped = null;
     }
 
@@ -163,7 +163,7 @@ final class QueuePriorityLane {
     boolean findReady(DurabilityVisibilityGate visibility) {
         boolean isAtReady = moveCursorToReady();
         long cursorNumber = isAtReady ? cursorChunk.number(cursorIndex) : Long.MAX_VALUE;
-        if (hasReturnedBefore(cursorNumber) && findReadyIn(returned) && returned.first() < cursorNumber) {
+        if (hasReturnedBefore(cursorNumber) && findReadyIn(requeued) && requeued.first() < cursorNumber) {
             // A message that was skipped while delayed may become due before it is durable.
             isHidden = visibility.hides(foundChunk.position(foundIndex), foundChunk.number(foundIndex));
             return !isHidden;
@@ -307,7 +307,7 @@ final class QueuePriorityLane {
         if (chunk == cursorChunk && index == cursorIndex) {
             cursorIndex++;
         } else {
-            returned.removeThrough(chunk.number(index));
+            requeued.removeThrough(chunk.number(index));
         }
         if (skipped == null) {
             skipped = new BusyGroupSkippedMessages(this::isReady);
@@ -317,14 +317,14 @@ final class QueuePriorityLane {
 
     /** Whether a message with a lower number may have been requeued. */
     boolean hasReturnedBefore(long number) {
-        return returned != null && !returned.isEmpty() && returned.first() < number;
+        return requeued != null && !requeued.isEmpty() && requeued.first() < number;
     }
 
     private void addReturned(long number) {
-        if (returned == null) {
-            returned = new MessageNumberRanges();
+        if (requeued == null) {
+            requeued = new MessageNumberRanges();
         }
-        returned.add(number);
+        requeued.add(number);
     }
 
     /** Whether a skipped message may still be ready. */

@@ -12,7 +12,7 @@ final class SelectorPriorityCursor {
     private final QueuePriorityLane lane;
     private final QueueEntryFilter filter;
     private final LongPredicate isFree;
-    private final MessageNumberRanges returned = new MessageNumberRanges();
+    private final MessageNumberRanges requeued = new MessageNumberRanges();
     /** Matching messages that were skipped because their groups were busy; null until the first one. */
     private BusyGroupSkippedMessages skipped;
 
@@ -38,7 +38,7 @@ final class SelectorPriorityCursor {
     /** Called when a message becomes ready again. The cursor reaches messages ahead of it anyway. */
     void onReturned(long number) {
         if (number <= lastScannedNumber) {
-            returned.add(number);
+            requeued.add(number);
         }
     }
 
@@ -47,11 +47,11 @@ final class SelectorPriorityCursor {
      * identify it, and the caller must deliver it. If there is none, the turn records why.
      */
     boolean find(QueueDispatchTurn turn) {
-        while (lane.findReadyIn(returned)) {
+        while (lane.findReadyIn(requeued)) {
             if (isStopped(turn) || isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
                 return false;
             }
-            returned.removeThrough(returned.first());
+            requeued.removeThrough(requeued.first());
             turn.budget().chargeEntry();
             if (isWanted(turn, lane.foundChunk(), lane.foundIndex()) && isGroupAvailable()) {
                 return true;
@@ -97,7 +97,7 @@ final class SelectorPriorityCursor {
     boolean offerSkipped(long key) {
         long number = skipped == null ? 0 : skipped.first(key);
         if (number != 0) {
-            returned.add(number);
+            requeued.add(number);
         }
         return number != 0;
     }

@@ -18,13 +18,13 @@ public final class MessageSelector {
 
     private final String text;
     private final SelectorExpression condition;
-    private final SelectorFieldReader message;
+    private final SelectorFieldReader fields;
     private final SelectorValue result = new SelectorValue();
 
-    private MessageSelector(String text, SelectorExpression condition, SelectorFieldReader message) {
+    private MessageSelector(String text, SelectorExpression condition, SelectorFieldReader fields) {
         this.text = text;
         this.condition = condition;
-        this.message = message;
+        this.fields = fields;
     }
 
     /**
@@ -61,8 +61,8 @@ public final class MessageSelector {
     /** Whether an encoded message matches. False if the result is unknown or the properties are malformed. */
     public boolean matches(DirectBuffer buffer, int offset, int length) {
         try {
-            message.wrap(buffer, offset, length);
-            condition.evaluate(message, result);
+            fields.wrap(buffer, offset, length);
+            condition.evaluate(fields, result);
             return result.isTrue();
         } catch (IndexOutOfBoundsException e) {
             // The message is malformed, so it matches no selector.

@@ -17,10 +17,10 @@ final class SelectorArithmeticExpression implements SelectorExpression {
     }
 
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        first.evaluate(message, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        first.evaluate(fields, result);
         for (ArithmeticStep step : steps) {
-            step.operand().evaluate(message, operand);
+            step.operand().evaluate(fields, operand);
             step.operator().apply(result, operand);
         }
     }

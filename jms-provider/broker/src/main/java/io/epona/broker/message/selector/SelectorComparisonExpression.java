@@ -18,9 +18,9 @@ final class SelectorComparisonExpression implements SelectorExpression {
     }
 
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        left.evaluate(message, result);
-        right.evaluate(message, rightValue);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        left.evaluate(fields, result);
+        right.evaluate(fields, rightValue);
         operator.compare(result, rightValue, result);
     }
 

@@ -7,7 +7,7 @@ package io.epona.broker.message.selector;
  */
 record SelectorFieldReference(String name, int number, SelectorStaticType type) implements SelectorExpression {
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        message.load(number, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        fields.load(number, result);
     }
 }

@@ -17,8 +17,8 @@ final class SelectorInExpression implements SelectorExpression {
     }
 
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        field.evaluate(message, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        field.evaluate(fields, result);
         if (!result.isNull()) {
             result.setBoolean(result.type() == SelectorValueType.TEXT && contains(result) != isNegated);
         }

@@ -3,8 +3,8 @@ package io.epona.broker.message.selector;
 /** {@code IS NULL}. */
 record SelectorIsNullExpression(SelectorFieldReference field) implements SelectorExpression {
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        field.evaluate(message, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        field.evaluate(fields, result);
         result.setBoolean(result.isNull());
     }
 

@@ -4,8 +4,8 @@ package io.epona.broker.message.selector;
 record SelectorLikeExpression(SelectorFieldReference field, SelectorLikePattern pattern, boolean isNegated)
         implements SelectorExpression {
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        field.evaluate(message, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        field.evaluate(fields, result);
         if (!result.isNull()) {
             result.setBoolean(result.type() == SelectorValueType.TEXT && pattern.matches(result) != isNegated);
         }

@@ -88,7 +88,7 @@ final class SelectorLiteralExpression implements SelectorExpression {
     }
 
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
         result.set(value);
     }
 

@@ -23,10 +23,10 @@ final class SelectorLogicalExpression implements SelectorExpression {
     }
 
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
         boolean isUnknown = false;
         for (SelectorExpression operand : operands) {
-            operand.evaluate(message, result);
+            operand.evaluate(fields, result);
             if (isAnd ? result.isFalse() : result.isTrue()) {
                 return;
             }

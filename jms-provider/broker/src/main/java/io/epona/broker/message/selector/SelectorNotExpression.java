@@ -3,8 +3,8 @@ package io.epona.broker.message.selector;
 /** {@code NOT}: unknown if the operand is unknown or not boolean. */
 record SelectorNotExpression(SelectorExpression operand) implements SelectorExpression {
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        operand.evaluate(message, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        operand.evaluate(fields, result);
         if (result.type() == SelectorValueType.BOOLEAN) {
             result.setBoolean(result.isFalse());
         } else {

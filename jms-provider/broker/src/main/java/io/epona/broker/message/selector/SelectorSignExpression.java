@@ -3,8 +3,8 @@ package io.epona.broker.message.selector;
 /** Unary plus or minus: null if the operand is not numeric. */
 record SelectorSignExpression(boolean isNegative, SelectorExpression operand) implements SelectorExpression {
     @Override
-    public void evaluate(SelectorFieldReader message, SelectorValue result) {
-        operand.evaluate(message, result);
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        operand.evaluate(fields, result);
         switch (result.type()) {
             case INT, LONG -> result.setInteger(result.type(), isNegative ? -result.integer() : result.integer());
             case FLOAT, DOUBLE -> {

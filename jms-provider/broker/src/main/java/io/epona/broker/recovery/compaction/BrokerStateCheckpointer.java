@@ -70,10 +70,10 @@ public final class BrokerStateCheckpointer {
     public BrokerStateCheckpointer(
             Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
         this.journal = journal;
-        this.router = state.publisher();
+        this.router = state.router();
         this.destinations = state.destinations();
         this.recorded = recorded;
-        effects = new JournalEffectWriter(Durability.OS, state.effects().format());
+        effects = new JournalEffectWriter(Durability.OS, state.effects().versions());
         lastPosition = recovery.checkpointPosition();
         lastLength = recovery.checkpointLength();
     }

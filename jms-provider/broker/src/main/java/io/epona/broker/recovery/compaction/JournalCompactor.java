@@ -73,14 +73,14 @@ public final class JournalCompactor {
     private final SentMessageRouter router;
     private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
-    private final JournalRetention retained;
+    private final JournalRetention retention;
     private final LongSupplier nanoTime;
     private final JournalEffectWriter effects;
     private final MessageRelocator relocator;
     /** The damaged positions in the segment. */
     private final LongArrayList damaged = new LongArrayList();
 
-    private final CompactedStateSizeTracker rewritten = new CompactedStateSizeTracker();
+    private final CompactedStateSizeTracker compactedSize = new CompactedStateSizeTracker();
 
     private VerifyingJournalCursor cursor;
     private JournalCompactionEvent event;
@@ -105,21 +105,21 @@ public final class JournalCompactor {
      * Created after recovery.
      *
      * @param recorded all journaled state other than messages
-     * @param retained the part of the log that is kept although it is not live
+     * @param retention the part of the log that is kept although it is not live
      */
     public JournalCompactor(
             Journal journal,
             BrokerState state,
             List<JournaledState> recorded,
-            JournalRetention retained,
+            JournalRetention retention,
             LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        this.retained = retained;
+        this.retention = retention;
         this.journal = journal;
         this.segments = state.history().segments();
-        this.reports = state.damage();
+        this.reports = state.corruption();
         this.largeTransactions = state.large();
-        this.router = state.publisher();
+        this.router = state.router();
         this.destinations = state.destinations();
         this.recorded = recorded;
         effects = state.effects();
@@ -140,13 +140,13 @@ public final class JournalCompactor {
         }
         int limit = stepLength();
         // A reader may have pinned the segment since its compaction began.
-        if (cursor == null ? !begin() : retained.start() < segmentEnd) {
+        if (cursor == null ? !begin() : retention.start() < segmentEnd) {
             return false;
         }
         try {
             long before = journal.appendPosition();
             boolean isDone = copyLiveMessages(before + limit)
-                    && retained.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
+                    && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
                     && rewriteState();
             copiedLength += journal.appendPosition() - before;
             if (event != null) {
@@ -196,17 +196,17 @@ public final class JournalCompactor {
         if (!hasOldSegment) {
             return false;
         }
-        long retainedStart = retained.start();
+        long retainedStart = retention.start();
         if (journal.oldestEndPosition() > retainedStart) {
             return false;
         }
         // Dropping a segment rewrites its destinations, consumers, producers and branches. If there are many,
         // compaction would keep creating work for itself; with 50,000 queues, more work than their messages cause.
-        long stateLength = Math.max(recordedLength(), rewritten.length());
+        long stateLength = Math.max(recordedLength(), compactedSize.length());
         boolean isStateLarge = stateLength > journal.segmentLength() / LARGE_STATE_DIVISOR;
         long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
-        long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + retained.length() + stateLength) + spareLength;
-        boolean isFree = !isStateLarge && !journal.isOldestRetained() && !retained.isInOldest();
+        long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + retention.length() + stateLength) + spareLength;
+        boolean isFree = !isStateLarge && !journal.isOldestRetained() && !retention.isInOldest();
         return isFree || retainedStart - journal.oldestPosition() > lengthLimit;
     }
 
@@ -313,16 +313,16 @@ public final class JournalCompactor {
         for (int i = 0; i < recorded.size() && isDone; i++) {
             isDone = recorded.get(i).rewriteBefore(segmentEnd, effects, REWRITE_LIMIT);
         }
-        rewritten.add(start, journal.appendPosition());
+        compactedSize.add(start, journal.appendPosition());
         return isDone;
     }
 
     private void drop() {
         effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
-        ExpectedJournalStart.write(journal, effects.format().active(), segmentEnd);
+        ExpectedJournalStart.write(journal, effects.versions().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));
-        rewritten.forgetBefore(segmentEnd);
+        compactedSize.forgetBefore(segmentEnd);
         droppedPosition = journal.appendPosition();
         cursor = null;
         if (event != null) {

@@ -61,25 +61,25 @@ public final class DamagedMessageQuarantine {
     /** @param requestCheckpoint ensures that the next startup does not have to read the damaged log */
     public DamagedMessageQuarantine(
             BrokerState state,
-            IndexedJournal log,
+            IndexedJournal indexedJournal,
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
             BrokerEventLoop loop,
             EpochClock clock,
             Runnable requestCheckpoint) {
-        this.router = state.publisher();
+        this.router = state.router();
         this.destinations = state.destinations();
         this.effects = state.effects();
         this.reader = deliveries.reader();
-        this.journal = log.journal();
+        this.journal = indexedJournal.journal();
         this.deliveries = deliveries;
         this.throttle = throttle;
         this.loop = loop;
         this.clock = clock;
-        this.reports = state.damage();
+        this.reports = state.corruption();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
         this.relocator = new MessageRelocator(router, effects, state.references(), state.origins());
-        log.onDamage(reports::report);
+        indexedJournal.onDamage(reports::report);
     }
 
     /** Starts processing reports, including earlier ones. */
@@ -225,9 +225,9 @@ public final class DamagedMessageQuarantine {
     }
 
     private void store(QuarantinedMessageRecord record, boolean endsGroup) {
-        SendDestination target = target();
+        SendDestination sendDestination = sendDestination();
         long number = router.takeNumber();
-        router.publish(target, record.encode(number, clock.time()), null, null, endsGroup);
+        router.publish(sendDestination, record.encode(number, clock.time()), null, null, endsGroup);
         LOGGER.error(
                 "damaged message quarantined: from={} messageId={} position={} to={}",
                 record.origin() == null ? "transaction" : record.origin().text(),
@@ -236,7 +236,7 @@ public final class DamagedMessageQuarantine {
                 DestinationSettings.QUARANTINE_QUEUE);
     }
 
-    private SendDestination target() {
+    private SendDestination sendDestination() {
         try {
             destinations.createQueue(DestinationSettings.QUARANTINE_QUEUE);
             return destinations.target(DestinationSettings.QUARANTINE_QUEUE, true, DestinationAuthorizer.BROKER);

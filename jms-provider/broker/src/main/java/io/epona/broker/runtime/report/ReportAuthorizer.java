@@ -19,5 +19,5 @@ public interface ReportAuthorizer {
     boolean mayTrace(PermissionScope destination);
 
     /** Rejects the request if the client lacks the permission. */
-    void require(Permission right, PermissionScope scope) throws RequestRejectedException;
+    void require(Permission permission, PermissionScope scope) throws RequestRejectedException;
 }

@@ -14,7 +14,7 @@ public final class ReportPageBuilder {
     private static final int TEXT_LIMIT = 64 * 1024;
 
     private final int limit;
-    private final ReportAuthorizer viewer;
+    private final ReportAuthorizer authorizer;
     private final List<Object[]> rows = new ArrayList<>();
     private int textLength;
     private long next;
@@ -25,8 +25,8 @@ public final class ReportPageBuilder {
      *
      * @param wantedRows the requested number of rows; the page may hold fewer
      */
-    public ReportPageBuilder(int wantedRows, ReportAuthorizer viewer) {
-        this.viewer = viewer;
+    public ReportPageBuilder(int wantedRows, ReportAuthorizer authorizer) {
+        this.authorizer = authorizer;
         limit = Math.max(1, Math.min(MAX_ROWS, wantedRows));
     }
 
@@ -36,12 +36,12 @@ public final class ReportPageBuilder {
 
     /** Whether the viewer may see a row about the destination, provided that it reveals no message content. */
     public boolean shows(PermissionScope destination) {
-        return viewer.mayMonitor(destination);
+        return authorizer.mayMonitor(destination);
     }
 
     /** Returns the permissions of the client that reads the page. */
-    public ReportAuthorizer viewer() {
-        return viewer;
+    public ReportAuthorizer authorizer() {
+        return authorizer;
     }
 
     /** @param values for each column a {@link Long}, a {@link Boolean} or text; text that exceeds a cell is truncated */

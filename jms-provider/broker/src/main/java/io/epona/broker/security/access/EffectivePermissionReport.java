@@ -37,7 +37,7 @@ public final class EffectivePermissionReport implements Report {
 
     @Override
     public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
-        page.viewer().require(Permission.ADMINISTER, PermissionScope.BROKER);
+        page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
         if (about.isEmpty()) {
             return;
         }
@@ -56,9 +56,9 @@ public final class EffectivePermissionReport implements Report {
                 page.continueAfter(row);
                 return;
             }
-            Permission right = rights.get((int) row);
-            AuthorizationDecision decision = users.decide(user, right, scope);
-            page.add(right.label(), decision.isAllowed(), (long) decision.line(), decision.reason());
+            Permission permission = rights.get((int) row);
+            AuthorizationDecision decision = users.decide(user, permission, scope);
+            page.add(permission.label(), decision.isAllowed(), (long) decision.line(), decision.reason());
         }
     }
 }

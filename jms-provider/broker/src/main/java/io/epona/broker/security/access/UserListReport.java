@@ -34,7 +34,7 @@ public final class UserListReport implements Report {
 
     @Override
     public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
-        page.viewer().require(Permission.ADMINISTER, PermissionScope.BROKER);
+        page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
         Users users = access.users();
         // Row 0 is that of anonymous clients.
         if (after == 0 && users.isAnonymousAllowed()) {

@@ -28,7 +28,7 @@ final class BranchListEncoder {
     private final BranchesListedEncoder listed = new BranchesListedEncoder();
 
     /** Recovery needs every branch but no client id, so the ids that do not fit the frame are left empty. */
-    void list(ClientSocket peer, long request, long session, List<BranchListingRow> branches) {
+    void list(ClientSocket socket, long request, long session, List<BranchListingRow> branches) {
         int length = EMPTY_LIST_LENGTH + branches.size() * LISTED_LENGTH;
         int namedCount = 0;
         for (BranchListingRow each : branches) {
@@ -39,8 +39,8 @@ final class BranchListEncoder {
             length += idLength;
             namedCount++;
         }
-        MutableDirectBuffer buffer = peer.begin(length);
-        BranchesListedEncoder.BranchesEncoder group = listed.wrapAndApplyHeader(buffer, peer.offset(), header)
+        MutableDirectBuffer buffer = socket.begin(length);
+        BranchesListedEncoder.BranchesEncoder group = listed.wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .session(session)
                 .branchesCount(branches.size());
@@ -48,7 +48,7 @@ final class BranchListEncoder {
             BranchListingRow each = branches.get(i);
             put(group.next(), each, i < namedCount ? clientId(each) : NOTHING);
         }
-        peer.end(HEADER + listed.encodedLength());
+        socket.end(HEADER + listed.encodedLength());
     }
 
     private static byte[] clientId(BranchListingRow listed) {

@@ -63,11 +63,11 @@ public final class BrokerFrameEncoder {
             boolean checksSends,
             boolean acceptsCompression) {}
 
-    public void welcome(ClientSocket peer, WelcomeFields fields) {
+    public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
-        MutableDirectBuffer buffer = peer.begin(
+        MutableDirectBuffer buffer = socket.begin(
                 HEADER + WelcomeEncoder.BLOCK_LENGTH + WelcomeEncoder.productHeaderLength() + product.length);
-        welcome.wrapAndApplyHeader(buffer, peer.offset(), header)
+        welcome.wrapAndApplyHeader(buffer, socket.offset(), header)
                 .protocolVersion(fields.protocolVersion())
                 .resumed((short) (fields.isResumed() ? 1 : 0))
                 .brokerRunId(fields.brokerRunId())
@@ -77,76 +77,76 @@ public final class BrokerFrameEncoder {
                 .checksSends((short) (fields.checksSends() ? 1 : 0))
                 .acceptsCompression((short) (fields.acceptsCompression() ? 1 : 0))
                 .putProduct(product, 0, product.length);
-        peer.end(HEADER + welcome.encodedLength());
+        socket.end(HEADER + welcome.encodedLength());
     }
 
     /** Sends the SCRAM challenge. */
-    public void challenge(ClientSocket peer, String serverFirst) {
+    public void challenge(ClientSocket socket, String serverFirst) {
         byte[] text = serverFirst.getBytes(StandardCharsets.UTF_8);
-        MutableDirectBuffer buffer = peer.begin(
+        MutableDirectBuffer buffer = socket.begin(
                 HEADER + ChallengeEncoder.BLOCK_LENGTH + ChallengeEncoder.serverFirstHeaderLength() + text.length);
-        ChallengeEncoder challenge = new ChallengeEncoder().wrapAndApplyHeader(buffer, peer.offset(), header);
+        ChallengeEncoder challenge = new ChallengeEncoder().wrapAndApplyHeader(buffer, socket.offset(), header);
         challenge.putServerFirst(text, 0, text.length);
-        peer.end(HEADER + challenge.encodedLength());
+        socket.end(HEADER + challenge.encodedLength());
     }
 
     /** Sends the SCRAM server signature, which authenticates the broker to the client. */
-    public void authenticated(ClientSocket peer, String serverFinal) {
+    public void authenticated(ClientSocket socket, String serverFinal) {
         byte[] text = serverFinal.getBytes(StandardCharsets.UTF_8);
-        MutableDirectBuffer buffer = peer.begin(HEADER
+        MutableDirectBuffer buffer = socket.begin(HEADER
                 + AuthenticatedEncoder.BLOCK_LENGTH
                 + AuthenticatedEncoder.serverFinalHeaderLength()
                 + text.length);
         AuthenticatedEncoder authenticated =
-                new AuthenticatedEncoder().wrapAndApplyHeader(buffer, peer.offset(), header);
+                new AuthenticatedEncoder().wrapAndApplyHeader(buffer, socket.offset(), header);
         authenticated.putServerFinal(text, 0, text.length);
-        peer.end(HEADER + authenticated.encodedLength());
+        socket.end(HEADER + authenticated.encodedLength());
     }
 
     /** @param code null for a graceful close */
-    public void disconnect(ClientSocket peer, ErrorCode code, String reason) {
+    public void disconnect(ClientSocket socket, ErrorCode code, String reason) {
         byte[] text = text(reason);
-        MutableDirectBuffer buffer = peer.begin(
+        MutableDirectBuffer buffer = socket.begin(
                 HEADER + DisconnectEncoder.BLOCK_LENGTH + DisconnectEncoder.reasonHeaderLength() + text.length);
         disconnect
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .code(code == null ? 0 : code.number())
                 .putReason(text, 0, text.length);
-        peer.end(HEADER + disconnect.encodedLength());
+        socket.end(HEADER + disconnect.encodedLength());
     }
 
-    public void heartbeat(ClientSocket peer) {
-        heartbeat.wrapAndApplyHeader(peer.begin(HEADER), peer.offset(), header);
-        peer.end(HEADER + heartbeat.encodedLength());
+    public void heartbeat(ClientSocket socket) {
+        heartbeat.wrapAndApplyHeader(socket.begin(HEADER), socket.offset(), header);
+        socket.end(HEADER + heartbeat.encodedLength());
     }
 
-    public void done(ClientSocket peer, long request) {
-        respond(peer, request, 0, "");
+    public void done(ClientSocket socket, long request) {
+        respond(socket, request, 0, "");
     }
 
-    public void rejected(ClientSocket peer, long request, ErrorCode code, String reason) {
-        respond(peer, request, code.number(), reason);
+    public void rejected(ClientSocket socket, long request, ErrorCode code, String reason) {
+        respond(socket, request, code.number(), reason);
     }
 
-    private void respond(ClientSocket peer, long request, int code, String reason) {
+    private void respond(ClientSocket socket, long request, int code, String reason) {
         byte[] text = text(reason);
         MutableDirectBuffer buffer =
-                peer.begin(HEADER + ResponseEncoder.BLOCK_LENGTH + ResponseEncoder.textHeaderLength() + text.length);
-        response.wrapAndApplyHeader(buffer, peer.offset(), header)
+                socket.begin(HEADER + ResponseEncoder.BLOCK_LENGTH + ResponseEncoder.textHeaderLength() + text.length);
+        response.wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .code(code)
                 .putText(text, 0, text.length);
-        peer.end(HEADER + response.encodedLength());
+        socket.end(HEADER + response.encodedLength());
     }
 
     public void sessionOpened(
-            ClientSocket peer, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
+            ClientSocket socket, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
         Map<Long, ErrorCode> rejected = outcomes.rejections();
         int groupLength = SessionOpenedEncoder.RejectedEncoder.HEADER_SIZE
                 + rejected.size() * SessionOpenedEncoder.RejectedEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = peer.begin(HEADER + SessionOpenedEncoder.BLOCK_LENGTH + groupLength);
+        MutableDirectBuffer buffer = socket.begin(HEADER + SessionOpenedEncoder.BLOCK_LENGTH + groupLength);
         SessionOpenedEncoder.RejectedEncoder group = sessionOpened
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .session(session)
                 .lastSequence(outcomes.lastSequence())
@@ -155,38 +155,38 @@ public final class BrokerFrameEncoder {
                 .retentionMs(outcomes.retentionMs())
                 .rejectedCount(rejected.size());
         rejected.forEach((sequence, code) -> group.next().sequence(sequence).code(code.number()));
-        peer.end(HEADER + sessionOpened.encodedLength());
+        socket.end(HEADER + sessionOpened.encodedLength());
     }
 
-    public void sendConfirmed(ClientSocket peer, long session, long sequence) {
-        MutableDirectBuffer buffer = peer.begin(HEADER + SendConfirmedEncoder.BLOCK_LENGTH);
+    public void sendConfirmed(ClientSocket socket, long session, long sequence) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + SendConfirmedEncoder.BLOCK_LENGTH);
         sendConfirmed
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .session(session)
                 .sequence(sequence);
-        peer.end(HEADER + sendConfirmed.encodedLength());
+        socket.end(HEADER + sendConfirmed.encodedLength());
     }
 
-    public void sendRejected(ClientSocket peer, long session, long sequence, ErrorCode code, String reason) {
+    public void sendRejected(ClientSocket socket, long session, long sequence, ErrorCode code, String reason) {
         byte[] text = text(reason);
-        MutableDirectBuffer buffer = peer.begin(
+        MutableDirectBuffer buffer = socket.begin(
                 HEADER + SendRejectedEncoder.BLOCK_LENGTH + SendRejectedEncoder.textHeaderLength() + text.length);
         sendRejected
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .session(session)
                 .sequence(sequence)
                 .code(code.number())
                 .putText(text, 0, text.length);
-        peer.end(HEADER + sendRejected.encodedLength());
+        socket.end(HEADER + sendRejected.encodedLength());
     }
 
-    public void producerCredit(ClientSocket peer, long session, long bytes) {
-        MutableDirectBuffer buffer = peer.begin(HEADER + ProducerCreditEncoder.BLOCK_LENGTH);
+    public void producerCredit(ClientSocket socket, long session, long bytes) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + ProducerCreditEncoder.BLOCK_LENGTH);
         producerCredit
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .session(session)
                 .bytes(bytes);
-        peer.end(HEADER + producerCredit.encodedLength());
+        socket.end(HEADER + producerCredit.encodedLength());
     }
 
     /**
@@ -194,12 +194,12 @@ public final class BrokerFrameEncoder {
      *     them
      */
     public void consumerOpened(
-            ClientSocket peer, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
+            ClientSocket socket, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
         int groupLength = ConsumerOpenedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * ConsumerOpenedEncoder.RefusedEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = peer.begin(HEADER + ConsumerOpenedEncoder.BLOCK_LENGTH + groupLength);
+        MutableDirectBuffer buffer = socket.begin(HEADER + ConsumerOpenedEncoder.BLOCK_LENGTH + groupLength);
         ConsumerOpenedEncoder.RefusedEncoder group = consumerOpened
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .consumer(consumer)
                 .holdEnded((short) (hasHoldEnded ? 1 : 0))
@@ -207,20 +207,20 @@ public final class BrokerFrameEncoder {
         for (int i = 0; i < refused.size(); i++) {
             group.next().deliveryId(refused.getLong(i));
         }
-        peer.end(HEADER + consumerOpened.encodedLength());
+        socket.end(HEADER + consumerOpened.encodedLength());
     }
 
     /** Rejects some of the deliveries that a resuming client has just claimed, while more claims are to follow. */
-    public void heldRefused(ClientSocket peer, long consumer, LongArrayList refused) {
+    public void heldRefused(ClientSocket socket, long consumer, LongArrayList refused) {
         int groupLength = HeldRefusedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * HeldRefusedEncoder.RefusedEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = peer.begin(HEADER + HeldRefusedEncoder.BLOCK_LENGTH + groupLength);
+        MutableDirectBuffer buffer = socket.begin(HEADER + HeldRefusedEncoder.BLOCK_LENGTH + groupLength);
         HeldRefusedEncoder frame = new HeldRefusedEncoder()
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .consumer(consumer);
         HeldRefusedEncoder.RefusedEncoder group = frame.refusedCount(refused.size());
         refused.forEachLong(id -> group.next().deliveryId(id));
-        peer.end(HEADER + frame.encodedLength());
+        socket.end(HEADER + frame.encodedLength());
     }
 
     /**
@@ -230,68 +230,68 @@ public final class BrokerFrameEncoder {
      *     would keep a closed in-process client, and its class loader, from being collected
      */
     public void delivery(
-            ClientSocket peer,
+            ClientSocket socket,
             long consumer,
             long deliveryId,
             QueueEntryChunk chunk,
             int index,
             QueuedMessageReader message,
             Object batchKey) {
-        deliveries.write(peer, consumer, deliveryId, chunk, index, message, batchKey);
+        deliveries.write(socket, consumer, deliveryId, chunk, index, message, batchKey);
     }
 
     /** Sends the iterator's current message to a browser. */
-    public void browsed(ClientSocket peer, long request, int session, QueueIterator walk, QueuedMessageReader message) {
+    public void browsed(ClientSocket socket, long request, int session, QueueIterator iterator, QueuedMessageReader message) {
         int headLength = HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength();
-        MutableDirectBuffer buffer = MessageFrames.begin(peer, headLength, message);
-        browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), header)
+        MutableDirectBuffer buffer = MessageFrames.begin(socket, headLength, message);
+        browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(socket, message), header)
                 .request(request)
                 .session(session)
-                .deliveryCount(walk.chunk().deliveryCount(walk.index()) + 1)
-                .messageNumber(walk.number())
+                .deliveryCount(iterator.chunk().deliveryCount(iterator.index()) + 1)
+                .messageNumber(iterator.number())
                 .checksum(message.checksum());
         browsed.flags().clear().persistent(message.isPersistent());
-        MessageFrames.end(peer, buffer, headLength, walk.number(), message);
+        MessageFrames.end(socket, buffer, headLength, iterator.number(), message);
     }
 
     /** Ends a browse response with the cursor for the next request. */
-    public void browseAnswered(ClientSocket peer, long request, int session, QueueIterator walk, long lastMessage) {
-        MutableDirectBuffer buffer = peer.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
+    public void browseAnswered(ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
         browseAnswered
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .session(session)
-                .complete((short) (walk.isAtEnd() ? 1 : 0))
-                .priority((short) Math.max(0, walk.priority()))
+                .complete((short) (iterator.isAtEnd() ? 1 : 0))
+                .priority((short) Math.max(0, iterator.priority()))
                 .lastMessage(lastMessage)
-                .afterMessage(walk.number());
-        peer.end(HEADER + browseAnswered.encodedLength());
+                .afterMessage(iterator.number());
+        socket.end(HEADER + browseAnswered.encodedLength());
     }
 
-    public void acknowledgeConfirmed(ClientSocket peer, long session, long sequence) {
-        MutableDirectBuffer buffer = peer.begin(HEADER + AcknowledgeConfirmedEncoder.BLOCK_LENGTH);
+    public void acknowledgeConfirmed(ClientSocket socket, long session, long sequence) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + AcknowledgeConfirmedEncoder.BLOCK_LENGTH);
         acknowledgeConfirmed
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .session(session)
                 .sequence(sequence);
-        peer.end(HEADER + acknowledgeConfirmed.encodedLength());
+        socket.end(HEADER + acknowledgeConfirmed.encodedLength());
     }
 
-    public void branchAnswered(ClientSocket peer, long request, long session, XaBranchResult result) {
+    public void branchAnswered(ClientSocket socket, long request, long session, XaBranchResult result) {
         byte[] text = text(result.text());
-        MutableDirectBuffer buffer = peer.begin(
+        MutableDirectBuffer buffer = socket.begin(
                 HEADER + BranchAnsweredEncoder.BLOCK_LENGTH + BranchAnsweredEncoder.textHeaderLength() + text.length);
         branchAnswered
-                .wrapAndApplyHeader(buffer, peer.offset(), header)
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .session(session)
                 .code(result.code())
                 .putText(text, 0, text.length);
-        peer.end(HEADER + branchAnswered.encodedLength());
+        socket.end(HEADER + branchAnswered.encodedLength());
     }
 
-    public void branchesListed(ClientSocket peer, long request, long session, List<BranchListingRow> branches) {
-        branchLists.list(peer, request, session, branches);
+    public void branchesListed(ClientSocket socket, long request, long session, List<BranchListingRow> branches) {
+        branchLists.list(socket, request, session, branches);
     }
 
     /** Encodes a reason, which may quote input of any length. */

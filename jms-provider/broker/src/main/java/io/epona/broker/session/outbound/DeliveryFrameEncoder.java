@@ -29,7 +29,7 @@ final class DeliveryFrameEncoder {
 
     /** See {@link BrokerFrameEncoder#delivery}. */
     void write(
-            ClientSocket peer,
+            ClientSocket socket,
             long consumer,
             long deliveryId,
             QueueEntryChunk chunk,
@@ -45,13 +45,13 @@ final class DeliveryFrameEncoder {
                 && deliveryId == nextId
                 && newCount == deliveryCount
                 && newFlags == flags
-                && peer.appendDelivery(frame, message.checksum(), message.buffer(), message.offset(), message.length());
+                && socket.appendDelivery(frame, message.checksum(), message.buffer(), message.offset(), message.length());
         nextId = deliveryId + 1;
         nextNumber = number + 1;
         if (!isAppended) {
             deliveryCount = newCount;
             flags = newFlags;
-            writeFrame(peer, consumer, deliveryId, number, message);
+            writeFrame(socket, consumer, deliveryId, number, message);
             if (key != batchKey) {
                 // Skipping a redundant store avoids the garbage collector's write barrier.
                 key = batchKey;
@@ -66,19 +66,19 @@ final class DeliveryFrameEncoder {
     }
 
     private void writeFrame(
-            ClientSocket peer, long consumer, long deliveryId, long number, QueuedMessageReader message) {
-        MutableDirectBuffer buffer = MessageFrames.begin(peer, OVERHEAD, message);
+            ClientSocket socket, long consumer, long deliveryId, long number, QueuedMessageReader message) {
+        MutableDirectBuffer buffer = MessageFrames.begin(socket, OVERHEAD, message);
         // Allocate the encoders each time: storing each peer's buffer in a long-lived one would make work for the
         // garbage collector.
         DeliveryEncoder delivery = new DeliveryEncoder()
-                .wrapAndApplyHeader(buffer, MessageFrames.offset(peer, message), new MessageHeaderEncoder());
+                .wrapAndApplyHeader(buffer, MessageFrames.offset(socket, message), new MessageHeaderEncoder());
         delivery.consumer(consumer)
                 .deliveryCount(deliveryCount)
                 .deliveryId(deliveryId)
                 .messageNumber(number)
                 .checksum(message.checksum());
         buffer.putByte(delivery.offset() + DeliveryEncoder.flagsEncodingOffset(), flags);
-        MessageFrames.end(peer, buffer, OVERHEAD, number, message);
-        frame = peer.lastFrame();
+        MessageFrames.end(socket, buffer, OVERHEAD, number, message);
+        frame = socket.lastFrame();
     }
 }

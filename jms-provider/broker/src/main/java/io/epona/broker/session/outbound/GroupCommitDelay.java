@@ -18,7 +18,7 @@ public final class GroupCommitDelay {
 
     private static final int MAX_SKIPPED = 63;
 
-    private final ResponsesAwaitingDurability confirmations;
+    private final ResponsesAwaitingDurability awaitingDurability;
     private final BrokerEventLoop loop;
     private long respondedNs;
     private long startNs;
@@ -28,8 +28,8 @@ public final class GroupCommitDelay {
     /** The current backoff: the number of opportunities skipped after the last futile delay. */
     private int skipped;
 
-    public GroupCommitDelay(ResponsesAwaitingDurability confirmations, BrokerEventLoop loop) {
-        this.confirmations = confirmations;
+    public GroupCommitDelay(ResponsesAwaitingDurability awaitingDurability, BrokerEventLoop loop) {
+        this.awaitingDurability = awaitingDurability;
         this.loop = loop;
     }
 
@@ -40,7 +40,7 @@ public final class GroupCommitDelay {
 
     /** Whether to delay the fsync and read the sockets first. */
     public boolean shouldDelay() {
-        long count = confirmations.count();
+        long count = awaitingDurability.count();
         if (count != 1) {
             if (isWaiting && count > 1) {
                 skipped = 0;
@@ -57,7 +57,7 @@ public final class GroupCommitDelay {
             }
             return isWaiting;
         }
-        if (nowNs - respondedNs > RECENT_NS || !confirmations.hadOtherRecipient(confirmations.first())) {
+        if (nowNs - respondedNs > RECENT_NS || !awaitingDurability.hadOtherRecipient(awaitingDurability.first())) {
             return false;
         }
         if (toSkip > 0) {

@@ -14,28 +14,28 @@ final class MessageFrames {
     private MessageFrames() {}
 
     /** Returns the buffer in which to encode header and block, at {@link #offset}. */
-    static MutableDirectBuffer begin(ClientSocket peer, int headLength, QueuedMessageReader message) {
+    static MutableDirectBuffer begin(ClientSocket socket, int headLength, QueuedMessageReader message) {
         if (!isLarge(message)) {
-            return peer.begin(headLength + message.length());
+            return socket.begin(headLength + message.length());
         }
         NioBuffer head = new NioBuffer();
         head.wrap(new byte[headLength]);
         return head;
     }
 
-    static int offset(ClientSocket peer, QueuedMessageReader message) {
-        return isLarge(message) ? 0 : peer.offset();
+    static int offset(ClientSocket socket, QueuedMessageReader message) {
+        return isLarge(message) ? 0 : socket.offset();
     }
 
     static void end(
-            ClientSocket peer, MutableDirectBuffer buffer, int headLength, long number, QueuedMessageReader message) {
-        int headEnd = offset(peer, message) + headLength;
+            ClientSocket socket, MutableDirectBuffer buffer, int headLength, long number, QueuedMessageReader message) {
+        int headEnd = offset(socket, message) + headLength;
         buffer.putInt(headEnd - Integer.BYTES, message.length(), ByteOrder.LITTLE_ENDIAN);
         if (isLarge(message)) {
-            peer.writeLarge(buffer, number, message.checksum(), message.buffer(), message.offset(), message.length());
+            socket.writeLarge(buffer, number, message.checksum(), message.buffer(), message.offset(), message.length());
         } else {
             buffer.putBytes(headEnd, message.buffer(), message.offset(), message.length());
-            peer.end(headLength + message.length());
+            socket.end(headLength + message.length());
         }
     }
 

@@ -175,12 +175,12 @@ public final class HistoryArchive implements JournaledState {
         return runsByPosition.headMap(position).values();
     }
 
-    private void record(RetainedDestination destination, JournalEffectWriter to) {
-        write(destination, to);
-        destination.onRecorded(to.lastPosition(), countedUpTo(destination));
+    private void record(RetainedDestination destination, JournalEffectWriter journalEffectWriter) {
+        write(destination, journalEffectWriter);
+        destination.onRecorded(journalEffectWriter.lastPosition(), countedUpTo(destination));
     }
 
-    private void write(RetainedDestination destination, JournalEffectWriter to) {
+    private void write(RetainedDestination destination, JournalEffectWriter journalEffectWriter) {
         LongArrayList extents = new LongArrayList();
         for (RetainedSizeHistogram.Extent extent : destination.sizes().extents()) {
             extents.addLong(extent.first());
@@ -193,16 +193,16 @@ public final class HistoryArchive implements JournaledState {
                 destination.name(),
                 destination.start(),
                 countedUpTo(destination));
-        new HistoryArchiveRecordEncoder(to).retained(fields, extents);
+        new HistoryArchiveRecordEncoder(journalEffectWriter).retained(fields, extents);
     }
 
     @Override
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         for (RetainedDestination destination : all()) {
-            statements.add(to -> {
+            statements.add(journalEffectWriter -> {
                 if (find(destination.number()) == destination) {
-                    write(destination, to);
+                    write(destination, journalEffectWriter);
                 }
             });
             addIndexSteps(destination, statements);
@@ -218,13 +218,13 @@ public final class HistoryArchive implements JournaledState {
             if (++count % RUNS_PER_RECORD == 0 || count == destination.runs().size()) {
                 Collection<HistoryRun> runs =
                         destination.runs().subMap(previous, false, last, true).values();
-                statements.add(to -> writeIndex(destination.number(), runs, to));
+                statements.add(journalEffectWriter -> writeIndex(destination.number(), runs, journalEffectWriter));
                 previous = last;
             }
         }
     }
 
-    private static void writeIndex(int destination, Collection<HistoryRun> runs, JournalEffectWriter to) {
+    private static void writeIndex(int destination, Collection<HistoryRun> runs, JournalEffectWriter journalEffectWriter) {
         LongArrayList values = new LongArrayList();
         for (HistoryRun run : runs) {
             values.addLong(run.after());
@@ -233,19 +233,19 @@ public final class HistoryArchive implements JournaledState {
             values.addLong(run.length());
         }
         if (!values.isEmpty()) {
-            new HistoryArchiveRecordEncoder(to).indexed(destination, values);
+            new HistoryArchiveRecordEncoder(journalEffectWriter).indexed(destination, values);
         }
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter to, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter journalEffectWriter, int limit) {
         int left = limit;
         for (RetainedDestination destination : all()) {
             if (destination.recordedAt() < position) {
                 if (left-- == 0) {
                     return false;
                 }
-                record(destination, to);
+                record(destination, journalEffectWriter);
             }
         }
         return true;

@@ -21,11 +21,11 @@ public final class HistoryGaps {
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long CLOSED = 1;
 
-    private final DuplicateSendDetector producers;
+    private final DuplicateSendDetector duplicateDetector;
     private final JournalEffectWriter effects;
 
-    public HistoryGaps(DuplicateSendDetector producers, JournalEffectWriter effects) {
-        this.producers = producers;
+    public HistoryGaps(DuplicateSendDetector duplicateDetector, JournalEffectWriter effects) {
+        this.duplicateDetector = duplicateDetector;
         this.effects = effects;
     }
 
@@ -42,13 +42,13 @@ public final class HistoryGaps {
     }
 
     private boolean isOpen(long producer) {
-        long sequence = producers.lastSequence(producer);
+        long sequence = duplicateDetector.lastSequence(producer);
         return sequence != 0 && (sequence & CLOSED) == 0;
     }
 
     /** The number of the last message that is missing from a destination's history, or 0. */
     public long lastMissing(boolean isQueue, byte[] name) {
-        return producers.lastSequence(producerOf(isQueue, name)) / 2;
+        return duplicateDetector.lastSequence(producerOf(isQueue, name)) / 2;
     }
 
     /**
@@ -60,7 +60,7 @@ public final class HistoryGaps {
     public boolean onNotJournaled(byte[] topic, long number, boolean endsGroup) {
         long producer = producerOf(false, topic);
         if (isOpen(producer)) {
-            producers.advance(producer, 2 * number);
+            duplicateDetector.advance(producer, 2 * number);
             return false;
         }
         record(producer, 2 * number, endsGroup);
@@ -71,27 +71,27 @@ public final class HistoryGaps {
     public void onRetained(String topic) {
         long producer = producerOf(false, topic);
         if (isOpen(producer)) {
-            record(producer, producers.lastSequence(producer) | CLOSED, true);
+            record(producer, duplicateDetector.lastSequence(producer) | CLOSED, true);
         }
     }
 
     private void record(long producer, long sequence, boolean endsGroup) {
         effects.producerAdvanced(producer, sequence, endsGroup);
-        producers.advance(producer, sequence, effects.lastPosition());
-        producers.adopt(producer);
+        duplicateDetector.advance(producer, sequence, effects.lastPosition());
+        duplicateDetector.adopt(producer);
     }
 
     /** For an export: notes, without journaling it, that the history has nothing up to the destination's start. */
     public void noteTruncation(RetainedDestination destination) {
         long producer = producerOf(destination.isQueue(), destination.name());
         if (destination.start() > 0) {
-            producers.advance(producer, 2 * destination.start() + (isOpen(producer) ? 0 : CLOSED));
+            duplicateDetector.advance(producer, 2 * destination.start() + (isOpen(producer) ? 0 : CLOSED));
         }
     }
 
     /** Forgets the gap of a destination that has been deleted. */
     public void onDeleted(boolean isQueue, String name) {
-        if (producers.forget(producerOf(isQueue, name))) {
+        if (duplicateDetector.forget(producerOf(isQueue, name))) {
             effects.producerForgotten(producerOf(isQueue, name));
         }
     }
@@ -104,10 +104,10 @@ public final class HistoryGaps {
      */
     public long recover(boolean isQueue, String name, long lastNumber) {
         long producer = producerOf(isQueue, name);
-        producers.adopt(producer);
+        duplicateDetector.adopt(producer);
         if (isOpen(producer)) {
-            producers.advance(producer, 2 * lastNumber);
+            duplicateDetector.advance(producer, 2 * lastNumber);
         }
-        return producers.lastSequence(producer) / 2;
+        return duplicateDetector.lastSequence(producer) / 2;
     }
 }

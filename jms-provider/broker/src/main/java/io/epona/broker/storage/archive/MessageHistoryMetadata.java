@@ -282,18 +282,18 @@ public final class MessageHistoryMetadata implements JournaledState {
             // A block may be split before its turn, so the statement covers the range that it has now.
             long first = block.firstNumber();
             long last = block.lastNumber();
-            statements.add(to -> dueTimes.blocks(first, last)
-                    .forEach(part -> new HistoryRecordEncoder(to).rescheduled(part.numbers(), part.duesMs(), true)));
+            statements.add(journalEffectWriter -> dueTimes.blocks(first, last)
+                    .forEach(part -> new HistoryRecordEncoder(journalEffectWriter).rescheduled(part.numbers(), part.duesMs(), true)));
         }
         deletions.forEach((name, last) ->
-                statements.add(to -> new HistoryRecordEncoder(to).deleted(name.isQueue(), name.text(), last, true)));
-        commits.forEach((transaction, commit) -> statements.add(to -> new HistoryRecordEncoder(to)
+                statements.add(journalEffectWriter -> new HistoryRecordEncoder(journalEffectWriter).deleted(name.isQueue(), name.text(), last, true)));
+        commits.forEach((transaction, commit) -> statements.add(journalEffectWriter -> new HistoryRecordEncoder(journalEffectWriter)
                 .committed(transaction, commit.lastMessage(), commit.destinations(), true)));
         return statements;
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter to, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter journalEffectWriter, int limit) {
         return true;
     }
 

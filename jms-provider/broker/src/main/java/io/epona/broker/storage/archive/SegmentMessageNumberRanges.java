@@ -50,7 +50,7 @@ public final class SegmentMessageNumberRanges {
             return;
         }
         // In earlier versions, this effect means that segments were dropped.
-        if (markedEnd != UNKNOWN && effects.format().allows(HistoryRecordEncoder.VERSION)) {
+        if (markedEnd != UNKNOWN && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
             effects.require(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
         }
         markedEnd = endOf(segmentAt(journal.appendPosition()));

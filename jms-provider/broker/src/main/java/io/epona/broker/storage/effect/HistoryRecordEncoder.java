@@ -27,7 +27,7 @@ public final class HistoryRecordEncoder {
 
     /** Records new due times for messages, which may be never. */
     public void rescheduled(long[] numbers, long[] duesMs, boolean endsGroup) {
-        if (!effects.format().allows(VERSION)) {
+        if (!effects.versions().allows(VERSION)) {
             return;
         }
         int length = HEADER
@@ -46,7 +46,7 @@ public final class HistoryRecordEncoder {
 
     /** Records that the messages sent to this name, up to a message number, belong to a deleted destination. */
     public void deleted(boolean isQueue, String name, long lastMessage, boolean endsGroup) {
-        if (!effects.format().allows(VERSION)) {
+        if (!effects.versions().allows(VERSION)) {
             return;
         }
         byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
@@ -66,7 +66,7 @@ public final class HistoryRecordEncoder {
      * many for one record; readers then assume all destinations.
      */
     public void committed(long transaction, long lastMessage, int[] destinations, boolean endsGroup) {
-        if (!effects.format().allows(VERSION)
+        if (!effects.versions().allows(VERSION)
                 || destinations == null
                 || destinations.length > HistoryCommittedEncoder.DestinationsEncoder.countMaxValue()) {
             return;

@@ -26,14 +26,14 @@ public final class JournalEffectWriter {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int MAX_NUMBERS = 4096;
 
-    private final EffectsSchemaVersions format;
+    private final EffectsSchemaVersions versions;
     private final VersionCheckingEffectSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final EnqueueRecordEncoder messages;
     private final QueueRecordEncoder queues;
     private final ProducerSequenceRecordEncoder producers;
     private final DestinationRecordEncoder destinations;
-    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
+    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
     private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
 
     private final Durability defaultLevel;
@@ -57,10 +57,10 @@ public final class JournalEffectWriter {
     }
 
     /** Creates a writer that shares the active format version with another writer. */
-    public JournalEffectWriter(Durability defaultLevel, EffectsSchemaVersions format) {
+    public JournalEffectWriter(Durability defaultLevel, EffectsSchemaVersions versions) {
         this.defaultLevel = defaultLevel;
-        this.format = format;
-        sink = new VersionCheckingEffectSink(format::active);
+        this.versions = versions;
+        sink = new VersionCheckingEffectSink(versions::active);
         messages = new EnqueueRecordEncoder(sink);
         queues = new QueueRecordEncoder(sink);
         producers = new ProducerSequenceRecordEncoder(sink);
@@ -69,8 +69,8 @@ public final class JournalEffectWriter {
     }
 
     /** The schema version that may be written. */
-    public EffectsSchemaVersions format() {
-        return format;
+    public EffectsSchemaVersions versions() {
+        return versions;
     }
 
     /** Opens a scope in which effects require this durability. */
@@ -267,11 +267,11 @@ public final class JournalEffectWriter {
 
     /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
     public void messagesIndexed(int queue, int priority, QueueEntryChunk chunk) {
-        packed.pack(chunk);
-        if (packed.count() == 0) {
+        codec.pack(chunk);
+        if (codec.count() == 0) {
             return;
         }
-        queues.messagesIndexed(queue, priority, packed);
+        queues.messagesIndexed(queue, priority, codec);
         commitAsOwnGroup();
     }
 

@@ -21,7 +21,7 @@ public final class LargeTransactionRecordEncoder {
     private final PendingAddedEncoder added = new PendingAddedEncoder();
     private final PendingIndexedEncoder indexed = new PendingIndexedEncoder();
     private final PendingCommittedEncoder committed = new PendingCommittedEncoder();
-    private final CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
+    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
 
     public LargeTransactionRecordEncoder(JournalEffectWriter effects) {
         this.effects = effects;
@@ -55,21 +55,21 @@ public final class LargeTransactionRecordEncoder {
 
     /** Records a chunk of messages of one priority, omitting those that do not survive a restart. */
     public void indexed(long transaction, int destination, int priority, QueueEntryChunk chunk) {
-        packed.pack(chunk);
-        if (packed.count() == 0) {
+        codec.pack(chunk);
+        if (codec.count() == 0) {
             return;
         }
         int length = HEADER
                 + PendingIndexedEncoder.BLOCK_LENGTH
                 + PendingIndexedEncoder.entriesHeaderLength()
-                + packed.length();
+                + codec.length();
         MutableDirectBuffer buffer = effects.claim(PendingIndexedEncoder.TEMPLATE_ID, length);
         indexed.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .transaction(transaction)
                 .destination(destination)
                 .priority((short) priority)
-                .count(packed.count())
-                .putEntries(packed.bytes(), 0, packed.length());
+                .count(codec.count())
+                .putEntries(codec.bytes(), 0, codec.length());
         effects.commit(true);
     }
 

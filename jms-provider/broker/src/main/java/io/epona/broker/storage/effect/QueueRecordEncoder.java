@@ -36,18 +36,18 @@ final class QueueRecordEncoder {
         }
     }
 
-    void messagesIndexed(int queue, int priority, CheckpointQueueEntryCodec packed) {
+    void messagesIndexed(int queue, int priority, CheckpointQueueEntryCodec codec) {
         int length = HEADER
                 + MessagesIndexedEncoder.BLOCK_LENGTH
                 + MessagesIndexedEncoder.entriesHeaderLength()
-                + packed.length();
+                + codec.length();
         MutableDirectBuffer buffer = sink.claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
         messagesIndexed
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue)
                 .priority((short) priority)
-                .count(packed.count())
-                .putEntries(packed.bytes(), 0, packed.length());
+                .count(codec.count())
+                .putEntries(codec.bytes(), 0, codec.length());
     }
 
     void consumersAttached(ConnectionId connection, int queue) {

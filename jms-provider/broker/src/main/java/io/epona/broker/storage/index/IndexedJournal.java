@@ -50,7 +50,7 @@ public final class IndexedJournal implements Closeable {
     private final SegmentIndexingDelay delay;
     private final JournalReaderPins pins;
     /** Null while indexing is disabled. */
-    private StorageDirectory disk;
+    private StorageDirectory storageDirectory;
 
     private SegmentIndexThread thread;
     private LongConsumer onDamage = position -> {};
@@ -104,13 +104,13 @@ public final class IndexedJournal implements Closeable {
 
     /** Enables indexing. Called before the event loop starts. */
     public void open(Path directory) {
-        disk = new FileSystemDirectory(directory);
-        thread = new SegmentIndexThread(disk);
+        storageDirectory = new FileSystemDirectory(directory);
+        thread = new SegmentIndexThread(storageDirectory);
     }
 
     /** The index query for a selector, or null if indexes cannot help. */
     public MessageIndexQuery queryFor(MessageSelector selector) {
-        return disk == null ? null : MessageIndexQuery.of(selector, properties);
+        return storageDirectory == null ? null : MessageIndexQuery.of(selector, properties);
     }
 
     /** The pins through which readers retain and scan the log. */
@@ -148,7 +148,7 @@ public final class IndexedJournal implements Closeable {
         if (!isWhole && !hasPartialIndex(base)) {
             return null;
         }
-        try (JournalSegmentIndex index = JournalSegmentIndex.open(disk, segment.file(), null)) {
+        try (JournalSegmentIndex index = JournalSegmentIndex.open(storageDirectory, segment.file(), null)) {
             IndexMatches places = index.find(query, base);
             return isWhole && places != null ? places.upTo(base + segment.length()) : places;
         } catch (IOException e) {
@@ -173,7 +173,7 @@ public final class IndexedJournal implements Closeable {
         boolean isUnchanged = journal.appendPosition() < nextEnd
                 && journal.oldestPosition() == oldest
                 && declared.get() == properties;
-        if (disk != null && !isUnchanged) {
+        if (storageDirectory != null && !isUnchanged) {
             refresh();
         }
     }

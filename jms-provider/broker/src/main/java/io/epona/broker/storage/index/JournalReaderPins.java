@@ -11,13 +11,13 @@ import java.util.List;
 public final class JournalReaderPins {
     private static final long SWEEP_MS = 10_000;
 
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final BrokerEventLoop loop;
     private final List<Pin> held = new ArrayList<>();
     private boolean isSweepScheduled;
 
-    JournalReaderPins(IndexedJournal log, BrokerEventLoop loop) {
-        this.log = log;
+    JournalReaderPins(IndexedJournal journal, BrokerEventLoop loop) {
+        this.journal = journal;
         this.loop = loop;
     }
 
@@ -34,7 +34,7 @@ public final class JournalReaderPins {
          */
         public IndexedJournalScan walk(long start, long limit, MessageIndexQuery query) {
             renew(Math.min(position, start));
-            return log.walk(start, limit, query);
+            return journal.walk(start, limit, query);
         }
 
         /** Renews the lease and pins the log from this position on. */
@@ -75,7 +75,7 @@ public final class JournalReaderPins {
         for (int i = 0; i < held.size(); i++) {
             // A reader whose position was dropped despite the pin will fail, so its pin is ignored.
             long position = held.get(i).position;
-            oldest = position < log.journal().oldestPosition() ? oldest : Math.min(oldest, position);
+            oldest = position < journal.journal().oldestPosition() ? oldest : Math.min(oldest, position);
         }
         return oldest;
     }

@@ -24,7 +24,7 @@ final class JournalRecordIndexKeys {
 
     private static final int PRIME = 0x9E3779B1;
 
-    private final IndexedFieldHashes fingerprints;
+    private final IndexedFieldHashes hashes;
     private final IntArrayList keys = new IntArrayList();
     private final JournalMessageRecord message = new JournalMessageRecord();
     private final HistoryRunRecord run = new HistoryRunRecord();
@@ -35,7 +35,7 @@ final class JournalRecordIndexKeys {
     private long lastNumber;
 
     JournalRecordIndexKeys(List<String> properties) {
-        fingerprints = new IndexedFieldHashes(properties);
+        hashes = new IndexedFieldHashes(properties);
     }
 
     /** The key of the records that remove or requeue the message with this number. */
@@ -76,7 +76,7 @@ final class JournalRecordIndexKeys {
     private void addMessages(JournalRecordView record) {
         for (boolean isFound = message.wrap(record); isFound; isFound = message.next()) {
             if (encoded.wrap(message.buffer(), message.offset(), message.length())) {
-                fingerprints.addTo(keys, encoded);
+                hashes.addTo(keys, encoded);
                 lastNumber = message.isAdded() ? Math.max(lastNumber, message.number()) : lastNumber;
             }
         }
@@ -87,7 +87,7 @@ final class JournalRecordIndexKeys {
         while (run.next()) {
             StoredMessage retained = run.message();
             if (retained.isIntact() && encoded.wrap(retained.buffer(), retained.offset(), retained.length())) {
-                fingerprints.addTo(keys, encoded);
+                hashes.addTo(keys, encoded);
             }
         }
     }

@@ -58,9 +58,9 @@ final class JournalSegmentIndex implements Closeable {
      * @param records the segment that the index must belong to; null if that was already checked
      * @throws IOException also if there is no usable index
      */
-    static JournalSegmentIndex open(StorageDirectory disk, String segmentFile, SegmentRecords records)
+    static JournalSegmentIndex open(StorageDirectory directory, String segmentFile, SegmentRecords records)
             throws IOException {
-        JournalSegmentIndex index = new JournalSegmentIndex(disk.openToRead(fileName(segmentFile)));
+        JournalSegmentIndex index = new JournalSegmentIndex(directory.openToRead(fileName(segmentFile)));
         boolean isWhole = false;
         try {
             long offset = 0;

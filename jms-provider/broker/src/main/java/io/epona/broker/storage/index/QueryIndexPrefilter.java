@@ -11,7 +11,7 @@ public final class QueryIndexPrefilter {
     /** The most positions and segments whose results are cached. */
     private static final int CACHE_LIMIT = 32 * 1024;
 
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final MessageIndexQuery query;
 
     /** By the base position of the segment; a null value if it has no usable index. */
@@ -20,8 +20,8 @@ public final class QueryIndexPrefilter {
     private int cachedCount;
 
     /** @param query null for all records */
-    public QueryIndexPrefilter(IndexedJournal log, MessageIndexQuery query) {
-        this.log = log;
+    public QueryIndexPrefilter(IndexedJournal journal, MessageIndexQuery query) {
+        this.journal = journal;
         this.query = query;
     }
 
@@ -30,7 +30,7 @@ public final class QueryIndexPrefilter {
         if (query == null) {
             return true;
         }
-        JournalSegment segment = log.journal().segment(position);
+        JournalSegment segment = journal.journal().segment(position);
         if (!results.containsKey(segment.basePosition())) {
             lookUp(segment);
             budget.charge(IndexedJournalScan.INDEX_COST);
@@ -44,7 +44,7 @@ public final class QueryIndexPrefilter {
             results.clear();
             cachedCount = 0;
         }
-        IndexMatches matches = log.find(segment, query);
+        IndexMatches matches = journal.find(segment, query);
         results.put(segment.basePosition(), matches);
         cachedCount += 1 + (matches == null ? 0 : matches.positions().length);
     }

@@ -23,11 +23,11 @@ final class SegmentIndexThread implements Closeable {
     private static final long IDLE_S = 5;
     private static final long CLOSE_TIMEOUT_S = 5;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final ThreadPoolExecutor executor;
 
-    SegmentIndexThread(StorageDirectory disk) {
-        this.disk = disk;
+    SegmentIndexThread(StorageDirectory directory) {
+        this.directory = directory;
         executor = new ThreadPoolExecutor(1, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread thread = new Thread(task, "epona-index");
             thread.setDaemon(true);
@@ -54,7 +54,7 @@ final class SegmentIndexThread implements Closeable {
         execute(() -> {
             Map<JournalSegment, List<String>> found = new HashMap<>();
             try {
-                Set<String> files = new HashSet<>(disk.list());
+                Set<String> files = new HashSet<>(directory.list());
                 files.removeIf(file -> !JournalSegmentIndex.isFileName(file));
                 int unusableCount = 0;
                 IOException last = null;
@@ -69,10 +69,10 @@ final class SegmentIndexThread implements Closeable {
                 if (last != null) {
                     // Happens after running as a standby, which overwrites segments and maintains no indexes.
                     LOGGER.info(
-                            "rebuilding indexes: directory={} count={} cause={}", disk, unusableCount, last.toString());
+                            "rebuilding indexes: directory={} count={} cause={}", directory, unusableCount, last.toString());
                 }
             } catch (IOException e) {
-                LOGGER.warn("indexes cannot be listed: directory={}", disk, e);
+                LOGGER.warn("indexes cannot be listed: directory={}", directory, e);
             }
             onDone.accept(found);
         });
@@ -81,7 +81,7 @@ final class SegmentIndexThread implements Closeable {
     /** Returns why the index of a segment cannot be used; null if it can. */
     private IOException listIndexes(SegmentRecords segment, Map<JournalSegment, List<String>> found) {
         try (JournalSegmentIndex index =
-                JournalSegmentIndex.open(disk, segment.segment().file(), segment)) {
+                JournalSegmentIndex.open(directory, segment.segment().file(), segment)) {
             found.put(segment.segment(), index.properties());
             return null;
         } catch (IOException e) {
@@ -103,10 +103,10 @@ final class SegmentIndexThread implements Closeable {
     private void deleteAll(Iterable<String> files) {
         for (String file : files) {
             try {
-                disk.delete(file);
+                directory.delete(file);
             } catch (IOException e) {
                 // Leftover files are deleted at the next startup.
-                LOGGER.info("index cannot be deleted: directory={} file={} cause={}", disk, file, e.toString());
+                LOGGER.info("index cannot be deleted: directory={} file={} cause={}", directory, file, e.toString());
             }
         }
     }
@@ -120,13 +120,13 @@ final class SegmentIndexThread implements Closeable {
         execute(() -> {
             boolean isThere = false;
             try {
-                SegmentIndexWriter.write(disk, segment, properties);
+                SegmentIndexWriter.write(directory, segment, properties);
                 isThere = true;
             } catch (IOException e) {
                 // Usually the segment was dropped. Without an index, readers scan the segment.
                 LOGGER.info(
                         "segment has no index: directory={} segment={} cause={}",
-                        disk,
+                        directory,
                         segment.segment().file(),
                         e.toString());
             }

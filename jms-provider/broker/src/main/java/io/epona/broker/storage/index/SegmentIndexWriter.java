@@ -24,7 +24,7 @@ final class SegmentIndexWriter {
     private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int REST_FACTOR = 7;
 
-    private final StorageDirectory disk;
+    private final StorageDirectory directory;
     private final SegmentRecords records;
     private final List<String> properties;
     private final JournalRecordIndexKeys keys;
@@ -33,8 +33,8 @@ final class SegmentIndexWriter {
     private long offset;
     private long turnBeganNs = System.nanoTime();
 
-    private SegmentIndexWriter(StorageDirectory disk, SegmentRecords records, List<String> properties) {
-        this.disk = disk;
+    private SegmentIndexWriter(StorageDirectory directory, SegmentRecords records, List<String> properties) {
+        this.directory = directory;
         this.records = records;
         this.properties = properties;
         this.keys = new JournalRecordIndexKeys(properties);
@@ -45,16 +45,16 @@ final class SegmentIndexWriter {
      *
      * @throws IOException also if the segment was dropped in the meantime
      */
-    static void write(StorageDirectory disk, SegmentRecords records, List<String> properties) throws IOException {
-        new SegmentIndexWriter(disk, records, properties).write();
-        disk.rename(
+    static void write(StorageDirectory directory, SegmentRecords records, List<String> properties) throws IOException {
+        new SegmentIndexWriter(directory, records, properties).write();
+        directory.rename(
                 JournalSegmentIndex.TEMPORARY_FILE,
                 JournalSegmentIndex.fileName(records.segment().file()));
     }
 
     private void write() throws IOException {
         try (records;
-                DiskFile file = disk.open(JournalSegmentIndex.TEMPORARY_FILE)) {
+                DiskFile file = directory.open(JournalSegmentIndex.TEMPORARY_FILE)) {
             JournalRecordView record = new JournalRecordView();
             for (int i = 1; records.next(record); i++) {
                 add(file, record);

@@ -22,7 +22,7 @@ public final class SelectorIndexPrefilter {
     /** The minimum cost of a message: a smaller one is not much faster to read. */
     private static final int LEAST_LENGTH = 1024;
 
-    private final IndexedJournal log;
+    private final IndexedJournal journal;
     private final MessageSelector selector;
 
     /** The cached index result, which applies from {@link #matchesBase} on; null if there is none. */
@@ -35,8 +35,8 @@ public final class SelectorIndexPrefilter {
     private long readEnd;
     private long leftLength;
 
-    SelectorIndexPrefilter(IndexedJournal log, MessageSelector selector) {
-        this.log = log;
+    SelectorIndexPrefilter(IndexedJournal journal, MessageSelector selector) {
+        this.journal = journal;
         this.selector = selector;
     }
 
@@ -58,11 +58,11 @@ public final class SelectorIndexPrefilter {
     }
 
     private boolean isWorthLookup(long position, int length) {
-        if (!log.hasIndexes()) {
+        if (!journal.hasIndexes()) {
             return false;
         }
         if (position < readBase || position >= readEnd) {
-            JournalSegment segment = log.journal().segment(position);
+            JournalSegment segment = journal.journal().segment(position);
             readBase = segment.basePosition();
             readEnd = readBase + segment.length();
             leftLength = FIRST_LENGTH;
@@ -74,8 +74,8 @@ public final class SelectorIndexPrefilter {
     private void lookUp(long position, QueueScanBudget budget) {
         leftLength = AGAIN_LENGTH;
         // Properties may have been declared since the last time.
-        MessageIndexQuery query = log.queryFor(selector);
-        IndexMatches found = query == null ? null : log.find(log.journal().segment(position), query);
+        MessageIndexQuery query = journal.queryFor(selector);
+        IndexMatches found = query == null ? null : journal.find(journal.journal().segment(position), query);
         if (found != null) {
             budget.chargeMessage(FIRST_LENGTH, found.positions().length);
             matches = found;

@@ -7,7 +7,7 @@ import io.epona.journal.JournalSegment.SegmentReferences;
 
 /** Maintains the journal's reference counts for the records that queue entries refer to. Event loop only. */
 public final class JournalReferenceCounts {
-    private SegmentReferences journal;
+    private SegmentReferences references;
     /** The bounds of the segment that held the previous chunk's messages. */
     private long start;
 
@@ -15,7 +15,7 @@ public final class JournalReferenceCounts {
 
     /** Called once, after recovery. */
     public void open(SegmentReferences openedJournal) {
-        journal = openedJournal;
+        references = openedJournal;
     }
 
     /** Adds the reference of an entry, if its message is in the journal. */
@@ -26,14 +26,14 @@ public final class JournalReferenceCounts {
     /** Like {@link #retain(QueueEntryChunk, int)}, for an entry that is being created. */
     public void retain(long position, int share) {
         if (position >= 0) {
-            journal.retain(position, share);
+            references.retain(position, share);
         }
     }
 
     /** Removes the reference of an entry, if its message is in the journal. */
     public void release(QueueEntryChunk chunk, int index) {
         if (chunk.position(index) >= 0) {
-            journal.release(chunk.position(index), chunk.share(index));
+            references.release(chunk.position(index), chunk.share(index));
         }
     }
 
@@ -51,15 +51,15 @@ public final class JournalReferenceCounts {
             return;
         }
         boolean isTogether = chunk.lowestPosition() >= start && chunk.highestPosition() < end;
-        if (!isTogether && chunk.lowestPosition() >= journal.oldestPosition()) {
+        if (!isTogether && chunk.lowestPosition() >= references.oldestPosition()) {
             // The following chunks usually lie in the same segment.
-            JournalSegment segment = journal.segment(chunk.lowestPosition());
+            JournalSegment segment = references.segment(chunk.lowestPosition());
             start = segment.basePosition();
             end = start + segment.length();
             isTogether = chunk.highestPosition() < end;
         }
         if (isTogether) {
-            journal.addReferences(chunk.lowestPosition(), chunk.liveCount(), kept);
+            references.addReferences(chunk.lowestPosition(), chunk.liveCount(), kept);
             return;
         }
         for (int i = 0; i < chunk.size(); i++) {

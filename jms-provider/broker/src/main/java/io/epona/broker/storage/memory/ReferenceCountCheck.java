@@ -22,7 +22,7 @@ public final class ReferenceCountCheck {
     /** One fault can affect millions of entries. */
     private static final int DISCREPANCY_LIMIT = 100;
 
-    private final SegmentReferences journal;
+    private final SegmentReferences references;
     private final InMemoryMessageStore memory;
     private final List<String> discrepancies = new ArrayList<>();
     private final Map<MessageQueue, QueueConsistencyCheck> queues = new IdentityHashMap<>();
@@ -31,18 +31,18 @@ public final class ReferenceCountCheck {
     private final long[] segmentReferences;
     private long liveLength;
 
-    public ReferenceCountCheck(SegmentReferences journal, InMemoryMessageStore memory) {
-        this.journal = journal;
+    public ReferenceCountCheck(SegmentReferences references, InMemoryMessageStore memory) {
+        this.references = references;
         this.memory = memory;
-        segmentStarts = segmentStarts(journal);
+        segmentStarts = segmentStarts(references);
         segmentReferences = new long[segmentStarts.length];
     }
 
-    private static long[] segmentStarts(SegmentReferences journal) {
+    private static long[] segmentStarts(SegmentReferences references) {
         LongArrayList starts = new LongArrayList();
-        long position = journal.oldestPosition();
-        while (position < journal.appendPosition()) {
-            JournalSegment segment = journal.segment(position);
+        long position = references.oldestPosition();
+        while (position < references.appendPosition()) {
+            JournalSegment segment = references.segment(position);
             starts.addLong(position);
             position += segment.length();
         }
@@ -72,9 +72,9 @@ public final class ReferenceCountCheck {
         long position = chunk.position(index);
         if (position < 0) {
             addSlot(~position);
-        } else if (position < journal.oldestPosition() || position >= journal.appendPosition()) {
+        } else if (position < references.oldestPosition() || position >= references.appendPosition()) {
             report("message is outside the log: queue=" + MessageQueue.of(chunk).name() + " number="
-                    + chunk.number(index) + " position=" + position + " oldestPosition=" + journal.oldestPosition());
+                    + chunk.number(index) + " position=" + position + " oldestPosition=" + references.oldestPosition());
         } else {
             int found = Arrays.binarySearch(segmentStarts, position);
             segmentReferences[found >= 0 ? found : -found - 2]++;
@@ -134,10 +134,10 @@ public final class ReferenceCountCheck {
         for (int i = 0; i < segmentStarts.length; i++) {
             compare(
                     "segment references differ: position=" + segmentStarts[i],
-                    journal.referenceCount(segmentStarts[i]),
+                    references.referenceCount(segmentStarts[i]),
                     segmentReferences[i]);
         }
-        compare("live length of the log differs:", journal.liveLength(), liveLength);
+        compare("live length of the log differs:", references.liveLength(), liveLength);
         memory.audit(slotReferences, this::report);
         return List.copyOf(discrepancies);
     }

@@ -62,12 +62,12 @@ public final class DuplicateSendDetector implements JournaledState {
     }
 
     private ProducerState progress(long producerId) {
-        ProducerState progress = byId.get(producerId);
-        if (progress == null) {
-            progress = new ProducerState();
-            byId.put(producerId, progress);
+        ProducerState state = byId.get(producerId);
+        if (state == null) {
+            state = new ProducerState();
+            byId.put(producerId, state);
         }
-        return progress;
+        return state;
     }
 
     /** A copy of the ids of all known producers. */
@@ -77,49 +77,49 @@ public final class DuplicateSendDetector implements JournaledState {
 
     /** The last sequence of the producer, 0 if it has none. */
     public long lastSequence(long producerId) {
-        ProducerState progress = byId.get(producerId);
-        return progress == null ? 0 : progress.lastSequence;
+        ProducerState state = byId.get(producerId);
+        return state == null ? 0 : state.lastSequence;
     }
 
     /** Notes that a sequence was processed without writing to the journal. */
     public void advance(long producerId, long sequence) {
-        ProducerState progress = progress(producerId);
-        progress.lastSequence = Math.max(progress.lastSequence, sequence);
+        ProducerState state = progress(producerId);
+        state.lastSequence = Math.max(state.lastSequence, sequence);
     }
 
     /** Notes that a sequence was appended to the journal at a position. */
     public void advance(long producerId, long sequence, long position) {
-        ProducerState progress = progress(producerId);
+        ProducerState state = progress(producerId);
         // Compaction rewrites older sequences.
-        if (sequence >= progress.lastSequence) {
-            progress.lastSequence = sequence;
-            progress.position = position;
+        if (sequence >= state.lastSequence) {
+            state.lastSequence = sequence;
+            state.position = position;
         }
     }
 
     /** Notes a rejected sequence that the journal records at a position. */
     public void reject(long producerId, long sequence, ErrorCode code, long position) {
         advance(producerId, sequence, position);
-        ProducerState progress = byId.get(producerId);
-        addRejection(progress, sequence, code);
-        progress.rejectedPosition = Math.min(progress.rejectedPosition, position);
+        ProducerState state = byId.get(producerId);
+        addRejection(state, sequence, code);
+        state.rejectedPosition = Math.min(state.rejectedPosition, position);
     }
 
     /** Notes a rejected sequence that {@link #recordPendingRejections} writes to the journal later. */
     public void rejectUnrecorded(long producerId, long sequence, ErrorCode code) {
         advance(producerId, sequence);
-        ProducerState progress = byId.get(producerId);
-        addRejection(progress, sequence, code);
-        progress.firstUnrecorded = Math.min(progress.firstUnrecorded, sequence);
+        ProducerState state = byId.get(producerId);
+        addRejection(state, sequence, code);
+        state.firstUnrecorded = Math.min(state.firstUnrecorded, sequence);
     }
 
-    private void addRejection(ProducerState progress, long sequence, ErrorCode code) {
-        if (progress.rejections == null) {
-            progress.rejections = new RejectedSendSequences(rejectionLimit);
+    private void addRejection(ProducerState state, long sequence, ErrorCode code) {
+        if (state.rejections == null) {
+            state.rejections = new RejectedSendSequences(rejectionLimit);
         }
-        rangeCount -= progress.rejections.rangeCount();
-        progress.rejections.add(sequence, code);
-        rangeCount += progress.rejections.rangeCount();
+        rangeCount -= state.rejections.rangeCount();
+        state.rejections.add(sequence, code);
+        rangeCount += state.rejections.rangeCount();
     }
 
     /** The bytes that all producers count against the heap budget. */
@@ -128,17 +128,17 @@ public final class DuplicateSendDetector implements JournaledState {
     }
 
     private ProducerState remove(long producerId) {
-        ProducerState progress = byId.remove(producerId);
-        if (progress != null && progress.rejections != null) {
-            rangeCount -= progress.rejections.rangeCount();
+        ProducerState state = byId.remove(producerId);
+        if (state != null && state.rejections != null) {
+            rangeCount -= state.rejections.rangeCount();
         }
-        return progress;
+        return state;
     }
 
     /** Why a processed sequence was rejected: null if it was not, {@code OUTCOME_UNKNOWN} if that is forgotten. */
     public ErrorCode rejection(long producerId, long sequence) {
-        ProducerState progress = byId.get(producerId);
-        return progress == null || progress.rejections == null ? null : progress.rejections.get(sequence);
+        ProducerState state = byId.get(producerId);
+        return state == null || state.rejections == null ? null : state.rejections.get(sequence);
     }
 
     /**
@@ -146,35 +146,35 @@ public final class DuplicateSendDetector implements JournaledState {
      * rejected sequences appear accepted.
      */
     public void recordPendingRejections(long producerId, JournalEffectWriter effects) {
-        ProducerState progress = byId.get(producerId);
-        if (progress == null || progress.firstUnrecorded == NOWHERE) {
+        ProducerState state = byId.get(producerId);
+        if (state == null || state.firstUnrecorded == NOWHERE) {
             return;
         }
         // A part of a full table would not look full after a crash, and the evicted rejections would count as
         // successes.
-        long first = effects.sequencesRejected(producerId, progress.rejections.from(progress.firstUnrecorded));
-        progress.rejectedPosition = Math.min(progress.rejectedPosition, first);
-        progress.firstUnrecorded = NOWHERE;
+        long first = effects.sequencesRejected(producerId, state.rejections.from(state.firstUnrecorded));
+        state.rejectedPosition = Math.min(state.rejectedPosition, first);
+        state.firstUnrecorded = NOWHERE;
     }
 
     /** A producer's rejected sequences with their reasons, in order; only the latest if there are very many. */
     public Map<Long, ErrorCode> rejections(long producerId) {
-        ProducerState progress = byId.get(producerId);
-        return progress == null || progress.rejections == null ? Map.of() : progress.rejections.all();
+        ProducerState state = byId.get(producerId);
+        return state == null || state.rejections == null ? Map.of() : state.rejections.all();
     }
 
     /** A snapshot of what is known about a producer's sequences. */
     public ProducerOutcomes outcomes(long producerId) {
-        ProducerState progress = byId.get(producerId);
-        long unknownTo = progress == null || progress.rejections == null ? 0 : progress.rejections.unknownTo();
+        ProducerState state = byId.get(producerId);
+        long unknownTo = state == null || state.rejections == null ? 0 : state.rejections.unknownTo();
         return new ProducerOutcomes(lastSequence(producerId), rejections(producerId), unknownTo, retentionMs);
     }
 
     /** Forgets a producer, and returns whether it had a sequence. */
     public boolean forget(long producerId) {
         adopt(producerId);
-        ProducerState progress = remove(producerId);
-        return progress != null && progress.lastSequence != 0;
+        ProducerState state = remove(producerId);
+        return state != null && state.lastSequence != 0;
     }
 
     /** Notes that a producer's session has ended; its client may still resume it. */
@@ -230,9 +230,9 @@ public final class DuplicateSendDetector implements JournaledState {
     @Override
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
-        byId.forEachLong((producerId, progress) -> statements.add(to -> {
-            recordRejections(producerId, progress, to);
-            to.producerAdvanced(producerId, progress.lastSequence);
+        byId.forEachLong((producerId, state) -> statements.add(journalEffectWriter -> {
+            recordRejections(producerId, state, journalEffectWriter);
+            journalEffectWriter.producerAdvanced(producerId, state.lastSequence);
         }));
         return statements;
     }
@@ -240,13 +240,13 @@ public final class DuplicateSendDetector implements JournaledState {
     @Override
     public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         int[] left = {limit};
-        byId.forEachLong((producerId, progress) -> {
-            boolean isDue = progress.position < position || progress.rejectedPosition < position;
+        byId.forEachLong((producerId, state) -> {
+            boolean isDue = state.position < position || state.rejectedPosition < position;
             if (left[0] > 0 && isDue) {
-                progress.rejectedPosition = recordRejections(producerId, progress, effects);
-                progress.firstUnrecorded = NOWHERE;
-                effects.producerAdvanced(producerId, progress.lastSequence);
-                progress.position = effects.lastPosition();
+                state.rejectedPosition = recordRejections(producerId, state, effects);
+                state.firstUnrecorded = NOWHERE;
+                effects.producerAdvanced(producerId, state.lastSequence);
+                state.position = effects.lastPosition();
                 left[0]--;
             }
         });
@@ -254,11 +254,11 @@ public final class DuplicateSendDetector implements JournaledState {
     }
 
     /** @return the position of the first record written */
-    private static long recordRejections(long producerId, ProducerState progress, JournalEffectWriter effects) {
+    private static long recordRejections(long producerId, ProducerState state, JournalEffectWriter effects) {
         long first = NOWHERE;
-        if (progress.rejections != null) {
+        if (state.rejections != null) {
             for (Map.Entry<Long, ErrorCode> rejection :
-                    progress.rejections.all().entrySet()) {
+                    state.rejections.all().entrySet()) {
                 effects.sequenceRejected(producerId, rejection.getKey(), rejection.getValue());
                 first = Math.min(first, effects.lastPosition());
             }

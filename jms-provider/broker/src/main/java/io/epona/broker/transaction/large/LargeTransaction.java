@@ -29,9 +29,9 @@ public final class LargeTransaction {
      *
      * @param ordinal the index of this part in the transaction, from 0
      * @param destination the number of the queue or topic; 0 if it does not survive a restart
-     * @param target null if it must be resolved again, as after a restart
+     * @param sendDestination null if it must be resolved again, as after a restart
      */
-    public record DestinationSends(int ordinal, int destination, SendDestination target, MessageQueue messages) {}
+    public record DestinationSends(int ordinal, int destination, SendDestination sendDestination, MessageQueue messages) {}
 
     public long number() {
         return number;
@@ -42,17 +42,17 @@ public final class LargeTransaction {
     }
 
     /** The part for a target, created on demand. */
-    DestinationSends part(SendDestination target) {
-        if (target.number() != 0) {
-            DestinationSends known = byDestination.get(target.number());
-            return known != null ? known : add(target.number(), target);
+    DestinationSends part(SendDestination sendDestination) {
+        if (sendDestination.number() != 0) {
+            DestinationSends known = byDestination.get(sendDestination.number());
+            return known != null ? known : add(sendDestination.number(), sendDestination);
         }
-        for (DestinationSends part : parts) {
-            if (part.target() == target) {
-                return part;
+        for (DestinationSends sends : parts) {
+            if (sends.sendDestination() == sendDestination) {
+                return sends;
             }
         }
-        return add(0, target);
+        return add(0, sendDestination);
     }
 
     /** The part for a recovered destination number, created on demand. */
@@ -61,14 +61,14 @@ public final class LargeTransaction {
         return known != null ? known : add(destination, null);
     }
 
-    private DestinationSends add(int destination, SendDestination target) {
+    private DestinationSends add(int destination, SendDestination sendDestination) {
         MessageQueue messages = new MessageQueue(destination, "transaction " + number, true, work -> {});
-        DestinationSends part = new DestinationSends(parts.size(), destination, target, messages);
-        parts.add(part);
+        DestinationSends sends = new DestinationSends(parts.size(), destination, sendDestination, messages);
+        parts.add(sends);
         if (destination != 0) {
-            byDestination.put(destination, part);
+            byDestination.put(destination, sends);
         }
-        return part;
+        return sends;
     }
 
     /** Allocates the ordinal of the next message. */
@@ -87,31 +87,31 @@ public final class LargeTransaction {
 
     public int count() {
         long count = 0;
-        for (DestinationSends part : parts) {
-            count += part.messages().messageCount();
+        for (DestinationSends sends : parts) {
+            count += sends.messages().messageCount();
         }
         return (int) Math.min(Integer.MAX_VALUE, count);
     }
 
     long length() {
         long length = 0;
-        for (DestinationSends part : parts) {
-            length += part.messages().byteCount();
+        for (DestinationSends sends : parts) {
+            length += sends.messages().byteCount();
         }
         return length;
     }
 
     /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
     public SendDestination deletedTarget() {
-        for (DestinationSends part : parts) {
-            if (part.target() != null && part.target().failsTransactions()) {
-                return part.target();
+        for (DestinationSends sends : parts) {
+            if (sends.sendDestination() != null && sends.sendDestination().failsTransactions()) {
+                return sends.sendDestination();
             }
         }
         return null;
     }
 
-    public void audit(ReferenceCountCheck audit) {
-        parts.forEach(part -> audit.addUnserved(part.messages()));
+    public void audit(ReferenceCountCheck check) {
+        parts.forEach(sends -> check.addUnserved(sends.messages()));
     }
 }

@@ -33,7 +33,7 @@ public final class LargeTransactionCommitter {
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
 
-    private record Route(SendDestination target, List<MessageQueue> queues) {}
+    private record Route(SendDestination sendDestination, List<MessageQueue> queues) {}
 
     public LargeTransactionCommitter(
             LargeTransactionStore store,
@@ -57,8 +57,8 @@ public final class LargeTransactionCommitter {
     public Runnable prepare(LargeTransaction transaction, SendingConnectionIdentity sender) {
         assert !effects.isGroupOpen();
         Route[] routes = new Route[transaction.parts().size()];
-        for (DestinationSends part : transaction.parts()) {
-            routes[part.ordinal()] = route(part);
+        for (DestinationSends sends : transaction.parts()) {
+            routes[sends.ordinal()] = route(sends);
         }
         return () -> commit(transaction, sender, routes);
     }
@@ -66,15 +66,15 @@ public final class LargeTransactionCommitter {
     private void commit(LargeTransaction transaction, SendingConnectionIdentity sender, Route[] routes) {
         IntArrayList pairs = new IntArrayList();
         IntArrayList destinations = new IntArrayList();
-        for (DestinationSends part : transaction.parts()) {
-            SendDestination target = routes[part.ordinal()].target();
-            if (target != null) {
-                router.onPublished(target, part.messages().messageCount());
-                destinations.addInt(target.number());
+        for (DestinationSends sends : transaction.parts()) {
+            SendDestination sendDestination = routes[sends.ordinal()].sendDestination();
+            if (sendDestination != null) {
+                router.onPublished(sendDestination, sends.messages().messageCount());
+                destinations.addInt(sendDestination.number());
             }
-            for (MessageQueue queue : routes[part.ordinal()].queues()) {
-                if (queue.isDurable() && part.destination() != 0) {
-                    pairs.addInt(part.destination());
+            for (MessageQueue queue : routes[sends.ordinal()].queues()) {
+                if (queue.isDurable() && sends.destination() != 0) {
+                    pairs.addInt(sends.destination());
                     pairs.addInt(queue.number());
                 }
             }
@@ -86,22 +86,22 @@ public final class LargeTransactionCommitter {
         // The messages that a selector keeps out of a queue.
         Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
         List<MessageQueue> scratch = new ArrayList<>();
-        LargeTransactionIterator walk = new LargeTransactionIterator(transaction.parts());
-        while (walk.next()) {
-            Route route = routes[walk.part().ordinal()];
-            long number = shift + walk.chunk().number(walk.index());
+        LargeTransactionIterator iterator = new LargeTransactionIterator(transaction.parts());
+        while (iterator.next()) {
+            Route route = routes[iterator.sends().ordinal()];
+            long number = shift + iterator.chunk().number(iterator.index());
             List<MessageQueue> queues = route.queues();
-            if (route.target() != null && route.target().isSelective()) {
-                StoredMessage message = reader.pending(walk.chunk(), walk.index());
+            if (route.sendDestination() != null && route.sendDestination().isSelective()) {
+                StoredMessage message = reader.pending(iterator.chunk(), iterator.index());
                 // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
-                queues = message == null ? queues : route.target().selected(message, sender, scratch);
+                queues = message == null ? queues : route.sendDestination().selected(message, sender, scratch);
                 exclude(route.queues(), queues, number, excluded);
             }
-            if (route.target() != null
-                    && !QueueEntryAttributes.isSpilled(walk.chunk().traits(walk.index()))) {
-                router.onCommitted(route.target(), number, walk.chunk().length(walk.index()));
+            if (route.sendDestination() != null
+                    && !QueueEntryAttributes.isSpilled(iterator.chunk().traits(iterator.index()))) {
+                router.onCommitted(route.sendDestination(), number, iterator.chunk().length(iterator.index()));
             }
-            move(walk, number, queues);
+            move(iterator, number, queues);
         }
         excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers, false));
         for (Route route : routes) {
@@ -110,18 +110,18 @@ public final class LargeTransactionCommitter {
         store.end(transaction, shift, position, destinations);
     }
 
-    private Route route(DestinationSends part) {
-        SendDestination target = part.target();
+    private Route route(DestinationSends sends) {
+        SendDestination sendDestination = sends.sendDestination();
         try {
-            if (target == null || target.isDeleted()) {
-                StoredMessage first = firstIntact(part);
+            if (sendDestination == null || sendDestination.isDeleted()) {
+                StoredMessage first = firstIntact(sends);
                 if (first == null) {
                     return new Route(null, List.of());
                 }
-                target = router.route(first, null, DestinationAuthorizer.BROKER);
+                sendDestination = router.route(first, null, DestinationAuthorizer.BROKER);
             }
             // Unfiltered: selectors are evaluated per message.
-            return new Route(target, List.copyOf(target.queues()));
+            return new Route(sendDestination, List.copyOf(sendDestination.queues()));
         } catch (RequestRejectedException e) {
             // The send was accepted earlier, so its destination has since been forbidden or deleted.
             router.logRejection("large transaction", e);
@@ -130,20 +130,20 @@ public final class LargeTransactionCommitter {
     }
 
     /** Returns null if all messages are corrupt and the destination is unknown; they are then quarantined. */
-    private StoredMessage firstIntact(DestinationSends part) {
-        for (LargeTransactionIterator walk = new LargeTransactionIterator(List.of(part)); walk.next(); ) {
-            StoredMessage message = reader.pending(walk.chunk(), walk.index());
+    private StoredMessage firstIntact(DestinationSends sends) {
+        for (LargeTransactionIterator iterator = new LargeTransactionIterator(List.of(sends)); iterator.next(); ) {
+            StoredMessage message = reader.pending(iterator.chunk(), iterator.index());
             if (message != null) {
                 return message;
             }
         }
-        part.messages().forEach(reader::quarantinePending);
+        sends.messages().forEach(reader::quarantinePending);
         return null;
     }
 
-    private void move(LargeTransactionIterator walk, long number, List<MessageQueue> queues) {
-        QueueEntryChunk chunk = walk.chunk();
-        int index = walk.index();
+    private void move(LargeTransactionIterator iterator, long number, List<MessageQueue> queues) {
+        QueueEntryChunk chunk = iterator.chunk();
+        int index = iterator.index();
         references.release(chunk, index);
         boolean isSpilled =
                 QueueEntryAttributes.isSpilled(chunk.traits(index)) || !SentMessageRouter.hasDurableQueue(queues);
@@ -156,12 +156,12 @@ public final class LargeTransactionCommitter {
                             number,
                             chunk.position(index),
                             chunk.length(index),
-                            walk.priority(),
+                            iterator.priority(),
                             chunk.expirationMs(index),
                             chunk.dueMs(index),
                             traits);
             if (group != MessageGroupKey.NONE) {
-                queues.get(i).setLastGroup(walk.priority(), group);
+                queues.get(i).setLastGroup(iterator.priority(), group);
             }
         }
     }

@@ -13,12 +13,12 @@ public final class LargeTransactionIterator {
 
     private final PriorityQueue<PriorityCursor> others =
             new PriorityQueue<>(Comparator.comparingLong(PriorityCursor::place));
-    private PriorityCursor strand;
+    private PriorityCursor cursor;
 
     public LargeTransactionIterator(List<DestinationSends> parts) {
-        for (DestinationSends part : parts) {
+        for (DestinationSends sends : parts) {
             for (int priority = 0; priority < MessageQueue.PRIORITIES; priority++) {
-                PriorityCursor added = new PriorityCursor(part, priority);
+                PriorityCursor added = new PriorityCursor(sends, priority);
                 added.step();
                 if (added.place() != END) {
                     others.add(added);
@@ -29,57 +29,57 @@ public final class LargeTransactionIterator {
 
     /** Advances to the next message, and returns false if there is none. */
     public boolean next() {
-        if (strand != null) {
-            strand.step();
+        if (cursor != null) {
+            cursor.step();
         }
         PriorityCursor first = others.peek();
-        if (first != null && (strand == null || first.place() < strand.place())) {
-            PriorityCursor former = strand;
-            strand = others.poll();
+        if (first != null && (cursor == null || first.place() < cursor.place())) {
+            PriorityCursor former = cursor;
+            cursor = others.poll();
             if (former != null && former.place() != END) {
                 others.add(former);
             }
         }
-        return strand != null && strand.place() != END;
+        return cursor != null && cursor.place() != END;
     }
 
     /** The part of the current message. */
-    public DestinationSends part() {
-        return strand.part;
+    public DestinationSends sends() {
+        return cursor.sends;
     }
 
     /** The priority of the current message. */
     public int priority() {
-        return strand.priority;
+        return cursor.priority;
     }
 
     /** The chunk of the current message. */
     public QueueEntryChunk chunk() {
-        return strand.chunk;
+        return cursor.chunk;
     }
 
     /** The index of the current message in {@link #chunk()}. */
     public int index() {
-        return strand.index;
+        return cursor.index;
     }
 
     /** The messages of one priority in one part. */
     private static final class PriorityCursor {
-        private final DestinationSends part;
+        private final DestinationSends sends;
         private final int priority;
         private QueueEntryChunk chunk;
         private int index;
 
-        private PriorityCursor(DestinationSends part, int priority) {
-            this.part = part;
+        private PriorityCursor(DestinationSends sends, int priority) {
+            this.sends = sends;
             this.priority = priority;
         }
 
         private void step() {
             if (chunk == null) {
-                chunk = part.messages().chunkAfter(priority, 0);
+                chunk = sends.messages().chunkAfter(priority, 0);
             } else if (++index == chunk.size()) {
-                chunk = part.messages().chunkAfter(priority, chunk.number(index - 1));
+                chunk = sends.messages().chunkAfter(priority, chunk.number(index - 1));
                 index = 0;
             }
         }

@@ -44,7 +44,7 @@ public final class LargeTransactionStore implements JournaledState {
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
     private final MessageHistoryMetadata history;
-    private final LargeTransactionRecordEncoder pending;
+    private final LargeTransactionRecordEncoder encoder;
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     private final Long2ObjectHashMap<LargeTransaction> byNumber = new Long2ObjectHashMap<>();
@@ -59,7 +59,7 @@ public final class LargeTransactionStore implements JournaledState {
         this.history = history;
         this.effects = effects;
         this.references = references;
-        this.pending = new LargeTransactionRecordEncoder(effects);
+        this.encoder = new LargeTransactionRecordEncoder(effects);
     }
 
     /** @param number must not be used by any message or other transaction */
@@ -71,16 +71,16 @@ public final class LargeTransactionStore implements JournaledState {
     }
 
     /** Journals a message, which stays invisible until the transaction commits. */
-    public void store(LargeTransaction transaction, SendDestination target, StoredMessage message) {
+    public void store(LargeTransaction transaction, SendDestination destination, StoredMessage message) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
         long group = groups.groupOf(encoded);
-        boolean isSpilled = target.number() == 0 || !encoded.isPersistent();
+        boolean isSpilled = destination.number() == 0 || !encoded.isPersistent();
         long ordinal = transaction.nextOrdinal();
         long position =
-                pending.added(new PendingFields(transaction.number(), ordinal, target.number(), isSpilled), message);
+                encoder.added(new PendingFields(transaction.number(), ordinal, destination.number(), isSpilled), message);
         int traits = QueueEntryAttributes.of(1, isSpilled, 0);
         references.retain(position, QueueEntryAttributes.share(message.length(), traits));
-        MessageQueue messages = transaction.part(target).messages();
+        MessageQueue messages = transaction.part(destination).messages();
         messages.add(
                 ordinal,
                 position,
@@ -97,9 +97,9 @@ public final class LargeTransactionStore implements JournaledState {
     /** Counts the open transactions against the heap budget. */
     public void count(HeapBudget.Tally tally) {
         for (LargeTransaction transaction : byNumber.values()) {
-            for (DestinationSends part : transaction.parts()) {
+            for (DestinationSends sends : transaction.parts()) {
                 tally.add(ObjectSizeEstimates.DESTINATION);
-                QueueHeapEstimator.count(part.messages(), tally::add);
+                QueueHeapEstimator.count(sends.messages(), tally::add);
             }
         }
     }
@@ -112,9 +112,9 @@ public final class LargeTransactionStore implements JournaledState {
     /** Discards the messages of a transaction. */
     public void rollBack(LargeTransaction transaction) {
         byNumber.remove(transaction.number());
-        for (DestinationSends part : transaction.parts()) {
-            part.messages().forEach(references::release);
-            part.messages().retire();
+        for (DestinationSends sends : transaction.parts()) {
+            sends.messages().forEach(references::release);
+            sends.messages().retire();
         }
     }
 
@@ -171,40 +171,40 @@ public final class LargeTransactionStore implements JournaledState {
     /** Called once the journal is open. Retains the segments with messages of open transactions. */
     public void retainAll() {
         byNumber.values()
-                .forEach(transaction -> transaction.parts().forEach(part -> references.retainAll(part.messages())));
+                .forEach(transaction -> transaction.parts().forEach(sends -> references.retainAll(sends.messages())));
     }
 
     @Override
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         for (LargeTransaction transaction : byNumber.values()) {
-            for (DestinationSends part : transaction.parts()) {
+            for (DestinationSends sends : transaction.parts()) {
                 for (int priority = 0; priority < MessageQueue.PRIORITIES; priority++) {
-                    addStatements(transaction, part, priority, statements);
+                    addStatements(transaction, sends, priority, statements);
                 }
             }
         }
         shifts.forEachLong((number, shift) ->
-                statements.add(to -> new LargeTransactionRecordEncoder(to).committed(number, shift, NO_ROUTES, true)));
+                statements.add(journalEffectWriter -> new LargeTransactionRecordEncoder(journalEffectWriter).committed(number, shift, NO_ROUTES, true)));
         return statements;
     }
 
     /** Adds a checkpoint record for each chunk that the part currently has. */
     private void addStatements(
             LargeTransaction transaction,
-            DestinationSends part,
+            DestinationSends sends,
             int priority,
             List<Consumer<JournalEffectWriter>> statements) {
-        QueueEntryChunk run = part.messages().chunkAfter(priority, 0);
+        QueueEntryChunk run = sends.messages().chunkAfter(priority, 0);
         while (run != null) {
             QueueEntryChunk stated = run;
-            statements.add(to -> {
+            statements.add(journalEffectWriter -> {
                 if (find(transaction.number()) == transaction) {
-                    new LargeTransactionRecordEncoder(to)
-                            .indexed(transaction.number(), part.destination(), priority, stated);
+                    new LargeTransactionRecordEncoder(journalEffectWriter)
+                            .indexed(transaction.number(), sends.destination(), priority, stated);
                 }
             });
-            run = part.messages().chunkAfter(priority, run.number(run.size() - 1));
+            run = sends.messages().chunkAfter(priority, run.number(run.size() - 1));
         }
     }
 
@@ -215,7 +215,7 @@ public final class LargeTransactionStore implements JournaledState {
 
     /** A commit is not rewritten: compaction copies the transaction's messages individually, with their numbers. */
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter to, int limit) {
+    public boolean rewriteBefore(long position, JournalEffectWriter journalEffectWriter, int limit) {
         return true;
     }
 
@@ -248,22 +248,22 @@ public final class LargeTransactionStore implements JournaledState {
                 PendingFields fields = new PendingFields(
                         transaction.number(), record.number(), record.destination(), record.isSpilled());
                 references.release(chunk, index);
-                chunk.relocate(index, pending.added(fields, message), 1);
+                chunk.relocate(index, encoder.added(fields, message), 1);
                 references.retain(chunk, index);
             }
         };
-        for (DestinationSends part : transaction.parts()) {
-            if (part.destination() == record.destination()) {
-                part.messages().visit(record.number(), priority, relocation);
+        for (DestinationSends sends : transaction.parts()) {
+            if (sends.destination() == record.destination()) {
+                sends.messages().visit(record.number(), priority, relocation);
             }
         }
     }
 
     /** Reports transactions that no session or branch has added to the audit: their segments would never be dropped. */
-    public void audit(ReferenceCountCheck audit) {
+    public void audit(ReferenceCountCheck check) {
         for (LargeTransaction transaction : byNumber.values()) {
-            if (!transaction.parts().stream().allMatch(part -> audit.has(part.messages()))) {
-                audit.report("large transaction has no owner: transaction=" + transaction.number());
+            if (!transaction.parts().stream().allMatch(sends -> check.has(sends.messages()))) {
+                check.report("large transaction has no owner: transaction=" + transaction.number());
             }
         }
     }

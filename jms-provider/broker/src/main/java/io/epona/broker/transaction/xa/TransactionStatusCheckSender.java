@@ -57,7 +57,7 @@ public final class TransactionStatusCheckSender {
     private final XaBranchStore store;
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
-    private final DuplicateSendDetector producers;
+    private final DuplicateSendDetector duplicateDetector;
     private final JournalEffectWriter effects;
     private final BrokerGeneratedMessageEncoder message = new BrokerGeneratedMessageEncoder();
     private final PriorityQueue<PendingCheck> due = new PriorityQueue<>(Comparator.comparingLong(PendingCheck::ms));
@@ -77,7 +77,7 @@ public final class TransactionStatusCheckSender {
             XaBranchStore store,
             DestinationRegistry destinations,
             SentMessageRouter router,
-            DuplicateSendDetector producers,
+            DuplicateSendDetector duplicateDetector,
             JournalEffectWriter effects) {
         this.loop = loop;
         this.throttle = throttle;
@@ -85,7 +85,7 @@ public final class TransactionStatusCheckSender {
         this.store = store;
         this.destinations = destinations;
         this.router = router;
-        this.producers = producers;
+        this.duplicateDetector = duplicateDetector;
         this.effects = effects;
     }
 
@@ -93,7 +93,7 @@ public final class TransactionStatusCheckSender {
     public void begin() {
         store.onPrepared(this::add);
         for (XaBranch branch : store.all()) {
-            if (producers.lastSequence(branch.number()) == REQUESTED) {
+            if (duplicateDetector.lastSequence(branch.number()) == REQUESTED) {
                 requested.add(branch);
             } else if (branch.is(XaBranch.XaBranchState.PREPARED)) {
                 add(branch);
@@ -198,15 +198,15 @@ public final class TransactionStatusCheckSender {
         String queue = queueOf(branch);
         try {
             configure(destinations.createQueue(queue));
-            SendDestination target = destinations.target(queue, true, DestinationAuthorizer.BROKER);
-            if (target.sendGate() != null && !target.sendGate().isOpen()) {
+            SendDestination destination = destinations.target(queue, true, DestinationAuthorizer.BROKER);
+            if (destination.sendGate() != null && !destination.sendGate().isOpen()) {
                 return false;
             }
             ProducerSequence origin = new ProducerSequence(branch.number(), REQUESTED);
-            router.publish(target, message.encode(checkRequest(branch), nowMs), null, origin, true);
-            producers.advance(branch.number(), REQUESTED, effects.lastPosition());
+            router.publish(destination, message.encode(checkRequest(branch), nowMs), null, origin, true);
+            duplicateDetector.advance(branch.number(), REQUESTED, effects.lastPosition());
             // The record of the request may expire: a duplicate request is harmless.
-            producers.abandon(branch.number());
+            duplicateDetector.abandon(branch.number());
         } catch (RequestRejectedException e) {
             router.logRejection("check request for " + branch.xid(), e);
         }

@@ -159,11 +159,11 @@ public final class XaBranch {
         return ids;
     }
 
-    void rollBack(int code, String reason, RedeliveryHandler returns) {
+    void rollBack(int code, String reason, RedeliveryHandler redelivery) {
         transitionTo(XaBranchState.ROLLED_BACK);
         rollbackCode = code;
         rollbackReason = reason;
-        work.undo(returns);
+        work.undo(redelivery);
     }
 
     /** The XA code that gives the reason for the rollback. */

@@ -36,7 +36,7 @@ public final class XaBranchAssociations {
     private final XaBranchStore store;
     private final XaReplayWindows windows;
     private final BrokerEventLoop loop;
-    private final RedeliveryHandler returns;
+    private final RedeliveryHandler redelivery;
 
     public XaBranchAssociations(
             BrokerCoreSettings settings,
@@ -45,14 +45,14 @@ public final class XaBranchAssociations {
             XaBranchStore store,
             XaReplayWindows windows,
             BrokerEventLoop loop,
-            RedeliveryHandler returns) {
+            RedeliveryHandler redelivery) {
         this.settings = settings;
         this.effects = effects;
         this.heap = heap;
         this.store = store;
         this.windows = windows;
         this.loop = loop;
-        this.returns = returns;
+        this.redelivery = redelivery;
     }
 
     /**
@@ -157,7 +157,7 @@ public final class XaBranchAssociations {
     }
 
     private XaBranch create(XaParticipantSession session, XaStartRequest start) {
-        long timeoutMs = start.timeoutMs() == 0 ? settings.transactions().timeoutMs() : start.timeoutMs();
+        long timeoutMs = start.timeoutMs() == 0 ? settings.xa().timeoutMs() : start.timeoutMs();
         SendingConnectionIdentity sender = session.sender();
         XaBranchRecordEncoder.BranchOrigin origin =
                 new XaBranchRecordEncoder.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
@@ -206,8 +206,8 @@ public final class XaBranchAssociations {
 
     /** The branch is kept for the transaction manager, which still has to complete it. */
     private void undo(XaBranch branch, int code, String reason) {
-        branch.rollBack(code, reason, returns);
-        branch.startTimer(loop.schedule(settings.transactions().outcomeRetentionMs(), () -> store.remove(branch)));
+        branch.rollBack(code, reason, redelivery);
+        branch.startTimer(loop.schedule(settings.xa().outcomeRetentionMs(), () -> store.remove(branch)));
     }
 
     public XaBranchResult end(XaParticipantSession session, XaEndRequest end) {

@@ -40,7 +40,7 @@ public final class XaBranchCompleter {
     private final XaBranchDeadLetterSender deadLetters;
     private final ProducerThrottle throttle;
     private final MessageRemover removal;
-    private final RedeliveryHandler returns;
+    private final RedeliveryHandler redelivery;
     private final XaBranchStore store;
 
     public XaBranchCompleter(
@@ -51,7 +51,7 @@ public final class XaBranchCompleter {
             XaBranchDeadLetterSender deadLetters,
             ProducerThrottle throttle,
             MessageRemover removal,
-            RedeliveryHandler returns) {
+            RedeliveryHandler redelivery) {
         this.branches = branches;
         this.effects = effects;
         this.router = router;
@@ -59,7 +59,7 @@ public final class XaBranchCompleter {
         this.deadLetters = deadLetters;
         this.throttle = throttle;
         this.removal = removal;
-        this.returns = returns;
+        this.redelivery = redelivery;
         this.store = branches.store();
     }
 
@@ -246,7 +246,7 @@ public final class XaBranchCompleter {
         List<SendDestination> targets = new ArrayList<>();
         branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
         List<Runnable> larges = branch.work().spilledSends().stream()
-                .map(large -> largeCommitter.prepare(large.transaction(), large.sender()))
+                .map(spilled -> largeCommitter.prepare(spilled.transaction(), spilled.sender()))
                 .toList();
         long firstNumber = router.lastNumber() + 1;
         Iterator<SendDestination> each = targets.iterator();
@@ -267,11 +267,11 @@ public final class XaBranchCompleter {
 
     /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
     private SendDestination route(StoredMessage message, XaBranchWork.XaBranchSend send) {
-        SendDestination target = send.target();
+        SendDestination destination = send.sendDestination();
         try {
-            return target == null || target.isDeleted()
+            return destination == null || destination.isDeleted()
                     ? router.route(message, null, DestinationAuthorizer.BROKER)
-                    : target;
+                    : destination;
         } catch (RequestRejectedException e) {
             router.logRejection("prepared transaction", e);
             return SendDestination.NOWHERE;
@@ -304,7 +304,7 @@ public final class XaBranchCompleter {
      */
     private void undo(XaBranch branch, BranchOutcome outcome) {
         List<MessageQueue> queues = List.copyOf(branch.work().consumed().keySet());
-        branch.work().undo(returns);
+        branch.work().undo(redelivery);
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             complete(branch, outcome);
             long position = effects.lastPosition();

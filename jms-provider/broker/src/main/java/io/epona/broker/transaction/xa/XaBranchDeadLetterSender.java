@@ -24,17 +24,17 @@ public final class XaBranchDeadLetterSender {
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
     private final QueuedMessageReader reader;
-    private final PendingCorruptionReports damage;
+    private final PendingCorruptionReports corruption;
 
     public XaBranchDeadLetterSender(
             DestinationRegistry destinations,
             SentMessageRouter router,
             QueuedMessageReader reader,
-            PendingCorruptionReports damage) {
+            PendingCorruptionReports corruption) {
         this.destinations = destinations;
         this.router = router;
         this.reader = reader;
-        this.damage = damage;
+        this.corruption = corruption;
     }
 
     /** Returns false, and sends nothing, if a message has no dead-letter queue. */
@@ -57,18 +57,18 @@ public final class XaBranchDeadLetterSender {
             if (message.isIntact()) {
                 visitor.accept(message);
             } else if (isLast) {
-                damage.report(new PendingCorruptionReports.Orphan(-1, message.bytes()));
+                corruption.report(new PendingCorruptionReports.Orphan(-1, message.bytes()));
             }
         });
-        for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
-            LargeTransactionIterator walk =
-                    new LargeTransactionIterator(large.transaction().parts());
-            while (walk.next()) {
-                StoredMessage message = reader.pending(walk.chunk(), walk.index());
+        for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
+            LargeTransactionIterator iterator =
+                    new LargeTransactionIterator(spilled.transaction().parts());
+            while (iterator.next()) {
+                StoredMessage message = reader.pending(iterator.chunk(), iterator.index());
                 if (message != null) {
                     visitor.accept(message);
                 } else if (isLast) {
-                    reader.quarantinePending(walk.chunk(), walk.index());
+                    reader.quarantinePending(iterator.chunk(), iterator.index());
                 }
             }
         }
@@ -78,7 +78,7 @@ public final class XaBranchDeadLetterSender {
         EncodedMessage encoded = new EncodedMessage();
         encoded.wrap(message.buffer(), message.offset(), message.length());
         String queue =
-                destinations.targets().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+                destinations.sendDestinations().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
         try {
             if (!queue.isEmpty()) {
                 destinations.deadLetterQueue(queue);
@@ -90,7 +90,7 @@ public final class XaBranchDeadLetterSender {
         return SendDestination.NOWHERE;
     }
 
-    private void send(StoredMessage message, SendDestination target, EncodedMessageCopier copier) {
+    private void send(StoredMessage message, SendDestination destination, EncodedMessageCopier copier) {
         EncodedMessage encoded = new EncodedMessage();
         encoded.wrap(message.buffer(), message.offset(), message.length());
         Map<String, Object> properties = new LinkedHashMap<>();
@@ -98,7 +98,7 @@ public final class XaBranchDeadLetterSender {
         properties.put(
                 "JMS_Epona_OriginalDestination",
                 (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
-        StoredMessage copy = copier.toQueue(message, target.nameText(), properties, encoded.dueMs());
-        router.publish(target, copy, null, null, false);
+        StoredMessage copy = copier.toQueue(message, destination.nameText(), properties, encoded.dueMs());
+        router.publish(destination, copy, null, null, false);
     }
 }

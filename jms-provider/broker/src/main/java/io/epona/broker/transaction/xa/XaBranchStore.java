@@ -53,7 +53,7 @@ public final class XaBranchStore implements JournaledState {
             EpochClock clock) {
         this.transactions = transactions;
         this.outcomes = new XaOutcomeTable(
-                settings.limits().outcomes(), settings.transactions().outcomeRetentionMs());
+                settings.limits().outcomes(), settings.xa().outcomeRetentionMs());
         this.memory = memory;
         this.clock = clock;
     }
@@ -134,17 +134,17 @@ public final class XaBranchStore implements JournaledState {
     }
 
     /** How many messages prepared branches will add to a queue when they commit. */
-    public long countPreparedFor(MessageQueue queue, SentMessageRouter publisher) {
+    public long countPreparedFor(MessageQueue queue, SentMessageRouter router) {
         long[] count = {0};
         for (XaBranch branch : recorded) {
             branch.work()
                     .forEachSent((message, send) ->
-                            count[0] += publisher.queuesOf(message).contains(queue) ? 1 : 0);
-            for (XaBranchWork.SpilledSends large : branch.work().spilledSends()) {
-                for (LargeTransaction.DestinationSends part :
-                        large.transaction().parts()) {
-                    count[0] += part.destination() == queue.number()
-                            ? part.messages().messageCount()
+                            count[0] += router.queuesOf(message).contains(queue) ? 1 : 0);
+            for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
+                for (LargeTransaction.DestinationSends sends :
+                        spilled.transaction().parts()) {
+                    count[0] += sends.destination() == queue.number()
+                            ? sends.messages().messageCount()
                             : 0;
                 }
             }
@@ -186,7 +186,7 @@ public final class XaBranchStore implements JournaledState {
         branch.work()
                 .spilledSends()
                 .forEach(
-                        large -> to.pending(branch.number(), large.transaction().number()));
+                        spilled -> to.pending(branch.number(), spilled.transaction().number()));
         branch.work()
                 .consumed()
                 .forEach((queue, messages) ->
@@ -198,14 +198,14 @@ public final class XaBranchStore implements JournaledState {
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         for (XaBranch branch : recorded) {
-            statements.add(to -> {
+            statements.add(journalEffectWriter -> {
                 if (find(branch.xid()) == branch) {
-                    writePrepared(branch, new XaBranchRecordEncoder(to));
+                    writePrepared(branch, new XaBranchRecordEncoder(journalEffectWriter));
                 }
             });
         }
         for (XaOutcomeTable.XaOutcomeEntry entry : outcomes.recorded()) {
-            statements.add(to -> write(entry, to));
+            statements.add(journalEffectWriter -> write(entry, journalEffectWriter));
         }
         return statements;
     }
@@ -236,12 +236,12 @@ public final class XaBranchStore implements JournaledState {
         return first == null || first.position() >= position ? null : first;
     }
 
-    private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter to) {
-        new XaBranchRecordEncoder(to).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
+    private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter journalEffectWriter) {
+        new XaBranchRecordEncoder(journalEffectWriter).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
     }
 
     /** Adds the branches' sent and consumed messages to the audit. */
-    public void audit(ReferenceCountCheck audit) {
-        byXid.values().forEach(branch -> branch.work().audit(audit));
+    public void audit(ReferenceCountCheck check) {
+        byXid.values().forEach(branch -> branch.work().audit(check));
     }
 }

@@ -22,16 +22,16 @@ public final class XaReplayWindows {
     /** Derives the internal producer's id from the session's. */
     private static final long ID_MASK = 0x5841_5F50_4152_5453L;
 
-    private final DuplicateSendDetector producers;
+    private final DuplicateSendDetector duplicateDetector;
     private final JournalEffectWriter effects;
 
-    public XaReplayWindows(DuplicateSendDetector producers, JournalEffectWriter effects) {
-        this.producers = producers;
+    public XaReplayWindows(DuplicateSendDetector duplicateDetector, JournalEffectWriter effects) {
+        this.duplicateDetector = duplicateDetector;
         this.effects = effects;
     }
 
     boolean isSpent(XaBranchPart part) {
-        return contains(producers.lastSequence(part.producerId() ^ ID_MASK), Integer.toUnsignedLong(part.number()));
+        return contains(duplicateDetector.lastSequence(part.producerId() ^ ID_MASK), Integer.toUnsignedLong(part.number()));
     }
 
     /** Journals that a branch's parts are spent. The next effect must end the group, and be the reason. */
@@ -41,9 +41,9 @@ public final class XaReplayWindows {
 
     private void spend(XaBranchPart part) {
         long id = part.producerId() ^ ID_MASK;
-        long window = with(producers.lastSequence(id), Integer.toUnsignedLong(part.number()));
+        long window = with(duplicateDetector.lastSequence(id), Integer.toUnsignedLong(part.number()));
         effects.producerAdvanced(id, window);
-        producers.advance(id, window, effects.lastPosition());
+        duplicateDetector.advance(id, window, effects.lastPosition());
     }
 
     static boolean contains(long window, long part) {
@@ -67,17 +67,17 @@ public final class XaReplayWindows {
 
     /** Keeps the window while its session is open. */
     void adopt(long producerId) {
-        producers.adopt(producerId ^ ID_MASK);
+        duplicateDetector.adopt(producerId ^ ID_MASK);
     }
 
     /** Starts the retention period. */
     void abandon(long producerId) {
-        producers.abandon(producerId ^ ID_MASK);
+        duplicateDetector.abandon(producerId ^ ID_MASK);
     }
 
     /** Discards the window of a session that will not resume. */
     void forget(long producerId) {
-        if (producers.forget(producerId ^ ID_MASK)) {
+        if (duplicateDetector.forget(producerId ^ ID_MASK)) {
             effects.producerForgotten(producerId ^ ID_MASK);
         }
     }

@@ -67,8 +67,8 @@ class BacklogIndexTest {
     private static final class Run implements BacklogIndex.BacklogMessageSource {
         private final Random random;
         private final DestinationPolicyResolver policies = new DestinationPolicyResolver(DestinationSettings.DEFAULT);
-        private final SendDestinationRegistry targets = new SendDestinationRegistry(policies, () -> 0);
-        private final BacklogIndexRegistry backlogs = targets.backlogs();
+        private final SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, () -> 0);
+        private final BacklogIndexRegistry backlogs = sendDestinations.backlogs();
         private final BrokerGeneratedMessageEncoder encoder = new BrokerGeneratedMessageEncoder();
         private final List<Entry> entries = new ArrayList<>();
         private final Map<Long, Entry> byNumber = new HashMap<>();
@@ -78,7 +78,7 @@ class BacklogIndexTest {
         Run(long seed) {
             random = new Random(seed);
             DestinationRegistry destinations = new DestinationRegistry(
-                    null, each -> {}, new DeadlineHeap<>(), new SparseChunkCompactor(), policies, targets, true);
+                    null, each -> {}, new DeadlineHeap<>(), new SparseChunkCompactor(), policies, sendDestinations, true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
@@ -205,7 +205,7 @@ class BacklogIndexTest {
                             .min(Comparator.comparingLong(entry -> entry.arrival))
                             .map(entry -> entry.number)
                             .orElse(0L),
-                    hasOldest ? index.entries().chunk().number(index.entries().index()) : 0L);
+                    hasOldest ? index.view().chunk().number(index.view().index()) : 0L);
         }
 
         @Override

@@ -51,7 +51,7 @@ class DeliveryTraceTest implements DurabilityListener {
 
     private static List<String> details(DeliveryTrace history, long number) {
         return history.of(number).stream()
-                .map(memory -> memory.event().name() + " " + memory.event().detail())
+                .map(memory -> memory.deliveryTraceDetail().name() + " " + memory.deliveryTraceDetail().detail())
                 .toList();
     }
 

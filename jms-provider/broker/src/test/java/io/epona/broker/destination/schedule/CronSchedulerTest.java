@@ -51,7 +51,7 @@ class CronSchedulerTest {
     private BrokerCoreSettings settings = settings(DestinationSettings.DEFAULT);
     private Journal journal;
     private BrokerState state;
-    private CronScheduler timetable;
+    private CronScheduler scheduler;
     private FlowControl flow;
 
     private static BrokerCoreSettings settings(DestinationSettings destinations) {
@@ -105,16 +105,16 @@ class CronSchedulerTest {
                 loop,
                 new ProducerThrottle(loop, journal, state.memory(), settings, () -> nowMs),
                 settings.limits().producerWindow());
-        timetable = new CronScheduler(
+        scheduler = new CronScheduler(
                 loop,
                 flow,
                 () -> nowMs,
                 state.schedules(),
-                state.producers(),
+                state.duplicateDetector(),
                 state.destinations(),
-                state.publisher(),
+                state.router(),
                 state.effects());
-        timetable.begin();
+        scheduler.begin();
     }
 
     @AfterEach
@@ -145,13 +145,13 @@ class CronSchedulerTest {
 
     private void add(String name, String cron) {
         CronExpression line = CronExpression.parse(cron, ZoneId.of("Europe/Berlin"));
-        timetable.add(
-                new CronSchedule(state.publisher().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
+        scheduler.add(
+                new CronSchedule(state.router().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
     }
 
     /** The due times of the messages in the queue, taken from their ids. */
     private List<String> sent() {
-        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.damage());
+        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.corruption());
         List<String> times = new ArrayList<>();
         state.destinations().findQueue("jobs").forEach((chunk, index) -> {
             StoredMessage message = reader.stored(chunk, index);
@@ -227,7 +227,7 @@ class CronSchedulerTest {
         add("hourly", "0 * * * *");
         pass(Duration.ofHours(1));
 
-        timetable.remove(state.schedules().find("hourly"));
+        scheduler.remove(state.schedules().find("hourly"));
         set(Map.of());
         pass(Duration.ofHours(1));
 
@@ -251,8 +251,8 @@ class CronSchedulerTest {
     @Test
     void shouldPutItsMessagesIntoTheGroupThatItsPropertiesName() {
         CronExpression line = CronExpression.parse("0 * * * *", ZoneId.of("UTC"));
-        long number = state.publisher().takeNumber();
-        timetable.add(new CronSchedule(number, "hourly", line, true, "jobs", Map.of("JMSXGroupID", "g"), "go"));
+        long number = state.router().takeNumber();
+        scheduler.add(new CronSchedule(number, "hourly", line, true, "jobs", Map.of("JMSXGroupID", "g"), "go"));
 
         pass(Duration.ofHours(1));
 
@@ -267,7 +267,7 @@ class CronSchedulerTest {
     void shouldSendNothingAfterItsEnd() throws Exception {
         add("hourly", "0 * * * *");
         add("nightly", "30 2 * * *");
-        timetable.remove(state.schedules().find("hourly"));
+        scheduler.remove(state.schedules().find("hourly"));
         restart();
         pass(Duration.ofDays(1));
         assertEquals(List.of("2026-03-29T01:00:00Z"), sent());

@@ -36,7 +36,7 @@ class HistoryTruncatorTest {
     @BeforeEach
     void open() {
         effects.open(journal);
-        effects.format().activate(EffectsSchemaVersions.SUPPORTED, effects);
+        effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
     }
 
     private RetainedDestination retain(Retention retention, int count) {

@@ -51,7 +51,7 @@ class RetainedSizeCounterTest {
 
     private final BrokerGeneratedMessageEncoder encoder = new BrokerGeneratedMessageEncoder();
     private Journal journal;
-    private IndexedJournal log;
+    private IndexedJournal indexedJournal;
     private BrokerState state;
     private RetentionPolicyTracker policies;
     private RetainedSizeCounter counter;
@@ -86,7 +86,7 @@ class RetainedSizeCounterTest {
         });
         recovery.finish(NOW_MS);
         state.open(journal);
-        state.effects().format().activate(EffectsSchemaVersions.SUPPORTED, state.effects());
+        state.effects().versions().activate(EffectsSchemaVersions.SUPPORTED, state.effects());
         BrokerEventLoop loop = new BrokerEventLoop() {
             @Override
             public Timer schedule(long delayMs, Runnable task) {
@@ -98,17 +98,17 @@ class RetainedSizeCounterTest {
                 // The test runs the steps.
             }
         };
-        log = new IndexedJournal(journal, List::of, loop);
+        indexedJournal = new IndexedJournal(journal, List::of, loop);
         policies = new RetentionPolicyTracker(state.destinations(), state.numbers(), state.history());
-        counter = new RetainedSizeCounter(state.history(), state.numbers(), log, policies, loop);
-        state.publisher().setAppendListener(counter::onAppended);
+        counter = new RetainedSizeCounter(state.history(), state.numbers(), indexedJournal, policies, loop);
+        state.router().setAppendListener(counter::onAppended);
         retain("orders");
         settle();
     }
 
     @AfterEach
     void stop() {
-        log.close();
+        indexedJournal.close();
         journal.flush(DurabilityLevel.FSYNC);
         journal.close();
     }
@@ -169,9 +169,9 @@ class RetainedSizeCounterTest {
 
     /** Returns the total size of the messages. */
     private long send(String queue, int count) throws Exception {
-        SendDestination target = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
+        SendDestination destination = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
         StoredMessage message = encoder.encode(new MessageContent(true, queue, "ID:1", Map.of(), ""), NOW_MS);
-        state.publisher().publishAll(target, Collections.nCopies(count, message), 0, count, null, null, true);
+        state.router().publishAll(destination, Collections.nCopies(count, message), 0, count, null, null, true);
         return (long) count * message.length();
     }
 

@@ -320,16 +320,16 @@ class SelectiveQueueTest {
         List<Long> seen = new ArrayList<>();
         QueueScanBudget budget = new QueueScanBudget();
         long lastNumber = 5_000;
-        QueueIterator walk = new QueueIterator(queue, 1_305, 9, 0);
-        while (!walk.isAtEnd()) {
+        QueueIterator iterator = new QueueIterator(queue, 1_305, 9, 0);
+        while (!iterator.isAtEnd()) {
             budget.refill(1);
-            for (int i = 0; i < 7 && walk.next(budget); i++) {
-                seen.add(walk.number());
-                assertEquals(walk.number(), walk.chunk().number(walk.index()));
+            for (int i = 0; i < 7 && iterator.next(budget); i++) {
+                seen.add(iterator.number());
+                assertEquals(iterator.number(), iterator.chunk().number(iterator.index()));
             }
             add(++lastNumber, lastNumber, 9);
             queue.recovery().removeNumber(300);
-            walk = walk.isAtEnd() ? walk : new QueueIterator(queue, 1_305, walk.priority(), walk.number());
+            iterator = iterator.isAtEnd() ? iterator : new QueueIterator(queue, 1_305, iterator.priority(), iterator.number());
         }
 
         List<Long> expected = new ArrayList<>();

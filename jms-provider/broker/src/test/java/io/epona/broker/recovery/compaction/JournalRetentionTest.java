@@ -46,45 +46,45 @@ class JournalRetentionTest {
 
     @Test
     void shouldKeepEachSegmentUntilItsEndIsOldEnough() {
-        JournalRetention retained = retained(new Retention(RETENTION_MS, 0), new Retention(1, 0));
+        JournalRetention retention = retained(new Retention(RETENTION_MS, 0), new Retention(1, 0));
         long first = journal.oldestPosition();
         long second = appendSegment();
         nowMs += RETENTION_MS - 1;
-        assertEquals(first, retained.start());
+        assertEquals(first, retention.start());
 
         nowMs++;
-        assertEquals(second, retained.start());
+        assertEquals(second, retention.start());
 
         nowMs += 10 * RETENTION_MS;
-        assertEquals(second, retained.start(), "the newest one has not ended");
+        assertEquals(second, retention.start(), "the newest one has not ended");
     }
 
     @Test
     void shouldEnforceTheByteLimit() {
-        JournalRetention retained = retained(new Retention(0, journal.segmentLength()));
+        JournalRetention retention = retained(new Retention(0, journal.segmentLength()));
         long first = journal.oldestPosition();
         long second = appendSegment();
-        assertEquals(first, retained.start());
+        assertEquals(first, retention.start());
 
         appendSegment();
 
-        assertEquals(second, retained.start());
+        assertEquals(second, retention.start());
     }
 
     @Test
     void shouldDropSegmentsOneByOneWhenTheDiskFillsUp() {
-        JournalRetention retained = retained(new Retention(RETENTION_MS, 0));
+        JournalRetention retention = retained(new Retention(RETENTION_MS, 0));
         long second = appendSegment();
         long third = appendSegment();
         journal.setNearlyFull(true);
 
-        assertEquals(second, retained.start());
-        assertEquals(second, retained.start(), "it takes a while until that makes room");
+        assertEquals(second, retention.start());
+        assertEquals(second, retention.start(), "it takes a while until that makes room");
         nowMs += 100;
-        assertEquals(third, retained.start());
+        assertEquals(third, retention.start());
 
         journal.setNearlyFull(false);
         nowMs += 100;
-        assertEquals(third, retained.start());
+        assertEquals(third, retention.start());
     }
 }

@@ -27,7 +27,7 @@ class ResponsesAwaitingDurabilityTest {
                     throw new AssertionError(cause);
                 }
             }));
-    private final ResponsesAwaitingDurability confirmations = new ResponsesAwaitingDurability(stages);
+    private final ResponsesAwaitingDurability awaitingDurability = new ResponsesAwaitingDurability(stages);
 
     /** A session that records its callbacks. */
     private static final class Session implements ResponsesAwaitingDurability.Listener {
@@ -63,10 +63,10 @@ class ResponsesAwaitingDurabilityTest {
     void shouldConfirmAndTimeAnyNumberOfPendingRequests() {
         Session session = new Session();
         for (int i = 1; i <= COUNT; i++) {
-            confirmations.addSends(i, session, i, 0, 1, i);
+            awaitingDurability.addSends(i, session, i, 0, 1, i);
         }
 
-        confirmations.release(COUNT + 1);
+        awaitingDurability.release(COUNT + 1);
 
         assertEquals(LongStream.rangeClosed(1, COUNT).boxed().toList(), session.confirmed);
         long timed = 0;

@@ -84,12 +84,12 @@ class CheckpointContentTest {
         assertTrue(isRead[0], "no checkpoint");
     }
 
-    private static void writeRuns(MessageQueue queue, JournalEffectWriter to) {
+    private static void writeRuns(MessageQueue queue, JournalEffectWriter journalEffectWriter) {
         long last = 0;
         for (QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, last);
                 chunk != null;
                 chunk = queue.chunkAfter(PRIORITY, last)) {
-            to.messagesIndexed(queue.number(), PRIORITY, chunk);
+            journalEffectWriter.messagesIndexed(queue.number(), PRIORITY, chunk);
             last = chunk.number(chunk.size() - 1);
         }
     }
@@ -125,10 +125,10 @@ class CheckpointContentTest {
             }
         }
 
-        write(to -> writeRuns(queue, to));
+        write(journalEffectWriter -> writeRuns(queue, journalEffectWriter));
 
         MessageQueue restored = new MessageQueue(3, "orders", true, work -> {});
-        CheckpointQueueEntryCodec packed = new CheckpointQueueEntryCodec();
+        CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
         MessagesIndexedDecoder run = new MessagesIndexedDecoder();
         read((type, buffer, offset) -> {
             assertEquals(MessagesIndexedDecoder.TEMPLATE_ID, type);
@@ -136,51 +136,51 @@ class CheckpointContentTest {
             assertEquals(3, run.queue());
             int length = run.entriesLength();
             int start = run.limit() + MessagesIndexedDecoder.entriesHeaderLength();
-            packed.unpack(buffer, start, length, run.count(), restored, run.priority());
+            codec.unpack(buffer, start, length, run.count(), restored, run.priority());
         });
         assertEquals(entries(queue), entries(restored), "seed=" + seed);
     }
 
-    private static void apply(DuplicateSendDetector producers, int type, DirectBuffer buffer, int offset) {
+    private static void apply(DuplicateSendDetector duplicateDetector, int type, DirectBuffer buffer, int offset) {
         MessageHeaderDecoder header = new MessageHeaderDecoder();
         if (type == SequenceRejectedDecoder.TEMPLATE_ID) {
             SequenceRejectedDecoder effect = new SequenceRejectedDecoder().wrapAndApplyHeader(buffer, offset, header);
-            producers.reject(effect.producerId(), effect.sequence(), ErrorCode.of(effect.code()), 0);
+            duplicateDetector.reject(effect.producerId(), effect.sequence(), ErrorCode.of(effect.code()), 0);
         } else {
             ProducerAdvancedDecoder effect = new ProducerAdvancedDecoder().wrapAndApplyHeader(buffer, offset, header);
-            producers.advance(effect.producerId(), effect.sequence(), 0);
+            duplicateDetector.advance(effect.producerId(), effect.sequence(), 0);
         }
     }
 
     @Test
     void shouldKeepSequencesAndRejections() throws Exception {
-        DuplicateSendDetector producers = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
-        producers.advance(1, 10, 800);
-        producers.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
-        producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
-        producers.advance(2, 5);
+        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        duplicateDetector.advance(1, 10, 800);
+        duplicateDetector.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
+        duplicateDetector.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
+        duplicateDetector.advance(2, 5);
 
-        write(to -> producers.checkpointSteps().forEach(statement -> statement.accept(to)));
+        write(journalEffectWriter -> duplicateDetector.checkpointSteps().forEach(statement -> statement.accept(journalEffectWriter)));
 
         DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
         assertEquals(10, restored.lastSequence(1));
-        assertEquals(producers.rejections(1), restored.rejections(1));
+        assertEquals(duplicateDetector.rejections(1), restored.rejections(1));
         assertEquals(5, restored.lastSequence(2));
-        assertEquals(producers.rejections(2), restored.rejections(2));
+        assertEquals(duplicateDetector.rejections(2), restored.rejections(2));
     }
 
     @Test
     void shouldWriteRejectionsMissingFromTheJournalOnce() throws Exception {
-        DuplicateSendDetector producers = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
-        producers.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
-        producers.rejectUnrecorded(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
+        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        duplicateDetector.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
+        duplicateDetector.rejectUnrecorded(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
         DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
 
-        write(to -> {
-            producers.recordPendingRejections(1, to);
-            producers.recordPendingRejections(2, to);
-            producers.recordPendingRejections(2, to);
+        write(journalEffectWriter -> {
+            duplicateDetector.recordPendingRejections(1, journalEffectWriter);
+            duplicateDetector.recordPendingRejections(2, journalEffectWriter);
+            duplicateDetector.recordPendingRejections(2, journalEffectWriter);
         });
 
         List<Integer> types = new ArrayList<>();
@@ -189,26 +189,26 @@ class CheckpointContentTest {
             apply(restored, type, buffer, offset);
         });
         assertEquals(2, types.size());
-        assertEquals(producers.rejections(2), restored.rejections(2));
+        assertEquals(duplicateDetector.rejections(2), restored.rejections(2));
     }
 
     @Test
     void shouldRewriteOnlyStateRecordedBeforeAPosition() throws Exception {
-        DuplicateSendDetector producers = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
-        producers.advance(1, 10, 800);
-        producers.advance(2, 20, 1_600);
-        producers.reject(3, 5, ErrorCode.TRANSACTION_ROLLED_BACK, 100);
-        producers.advance(3, 30, 1_600);
+        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        duplicateDetector.advance(1, 10, 800);
+        duplicateDetector.advance(2, 20, 1_600);
+        duplicateDetector.reject(3, 5, ErrorCode.TRANSACTION_ROLLED_BACK, 100);
+        duplicateDetector.advance(3, 30, 1_600);
         DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
 
-        write(to -> {
-            assertTrue(producers.rewriteBefore(1_000, to, 100));
+        write(journalEffectWriter -> {
+            assertTrue(duplicateDetector.rewriteBefore(1_000, journalEffectWriter, 100));
         });
 
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
         assertEquals(10, restored.lastSequence(1));
         assertEquals(0, restored.lastSequence(2));
         assertEquals(30, restored.lastSequence(3));
-        assertEquals(producers.rejections(3), restored.rejections(3));
+        assertEquals(duplicateDetector.rejections(3), restored.rejections(3));
     }
 }

@@ -34,7 +34,7 @@ class EffectsSchemaVersionsTest {
     private static final int NUMBERS = NumbersGivenEncoder.TEMPLATE_ID;
 
     private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
-    private final EffectsSchemaVersions format = effects.format();
+    private final EffectsSchemaVersions versions = effects.versions();
 
     @TempDir
     private Path directory;
@@ -81,7 +81,7 @@ class EffectsSchemaVersionsTest {
     void shouldMarkEachRecordWithTheVersionThatWasActive() throws Exception {
         write(() -> {
             effects.numbersGiven(1, 1);
-            format.activate(CURRENT, effects);
+            versions.activate(CURRENT, effects);
             effects.numbersGiven(2, 2);
         });
 
@@ -96,14 +96,14 @@ class EffectsSchemaVersionsTest {
     @Test
     void shouldNeitherDowngradeNorExceedTheSupportedVersion() throws Exception {
         write(() -> {
-            format.activate(BASELINE, effects);
-            assertFalse(format.allows(BASELINE + 1));
-            format.activate(CURRENT + 1, effects);
-            format.activate(BASELINE, effects);
+            versions.activate(BASELINE, effects);
+            assertFalse(versions.allows(BASELINE + 1));
+            versions.activate(CURRENT + 1, effects);
+            versions.activate(BASELINE, effects);
         });
 
-        assertTrue(format.allows(CURRENT));
-        assertFalse(format.allows(CURRENT + 1));
+        assertTrue(versions.allows(CURRENT));
+        assertFalse(versions.allows(CURRENT + 1));
         assertEquals(List.of(new Stored(ACTIVATED, CURRENT, CURRENT)), stored());
     }
 

@@ -55,7 +55,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private List<String> declared = List.of("customer");
     private SegmentJournal journal;
-    private IndexedJournal log;
+    private IndexedJournal indexedJournal;
     private long passedNs;
 
     @Override
@@ -89,13 +89,13 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
         JournalConfig config =
                 JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
         journal = SegmentJournal.open(config, record -> {}, this);
-        log = new IndexedJournal(journal, () -> declared, this);
-        log.open(directory);
+        indexedJournal = new IndexedJournal(journal, () -> declared, this);
+        indexedJournal.open(directory);
     }
 
     @AfterEach
     void close() {
-        log.close();
+        indexedJournal.close();
         journal.close();
     }
 
@@ -160,7 +160,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - startNs < DEADLINE_NS, "waited for too long");
-            log.endCycle();
+            indexedJournal.endCycle();
             runTasks();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
@@ -195,7 +195,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     /** The positions of the records in the newest segment. */
     private List<Long> newest() {
         long base = journal.segment(journal.appendPosition()).basePosition();
-        return positions(log.walk(base, journal.appendPosition(), null));
+        return positions(indexedJournal.walk(base, journal.appendPosition(), null));
     }
 
     /** Number of records scanned to evaluate the selector. */
@@ -205,20 +205,20 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
 
     private List<Long> positions(String selector) {
         try {
-            return positions(log.walk(
-                    journal.oldestPosition(), journal.appendPosition(), log.queryFor(MessageSelector.parse(selector))));
+            return positions(indexedJournal.walk(
+                    journal.oldestPosition(), journal.appendPosition(), indexedJournal.queryFor(MessageSelector.parse(selector))));
         } catch (SelectorSyntaxException e) {
             throw new AssertionError(selector, e);
         }
     }
 
-    private static List<Long> positions(IndexedJournalScan walk) {
+    private static List<Long> positions(IndexedJournalScan scan) {
         List<Long> positions = new ArrayList<>();
         JournalReadBudget budget = new JournalReadBudget();
         JournalRecordView record = new JournalRecordView();
-        while (!walk.isAtEnd()) {
+        while (!scan.isAtEnd()) {
             budget.refill(1);
-            if (walk.next(record, budget)) {
+            if (scan.next(record, budget)) {
                 positions.add(record.position());
             }
         }
@@ -230,11 +230,11 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
         append();
         long second = positions("order = 0").get(1);
         awaitIndexes();
-        IndexedJournalScan walk = log.walk(journal.oldestPosition(), second, MessageIndexQuery.messageId("ID:none"));
+        IndexedJournalScan scan = indexedJournal.walk(journal.oldestPosition(), second, MessageIndexQuery.messageId("ID:none"));
 
-        positions(walk);
+        positions(scan);
 
-        assertTrue(walk.passedNumber() <= 1, "passedNumber=" + walk.passedNumber());
+        assertTrue(scan.passedNumber() <= 1, "passedNumber=" + scan.passedNumber());
     }
 
     @Test
@@ -267,42 +267,42 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     }
 
     /** The numbers of the messages in the log that pass the prefilter. */
-    private List<Integer> sifted(SelectorIndexPrefilter sieve) {
-        List<Long> all = positions(log.walk(journal.oldestPosition(), journal.appendPosition(), null));
+    private List<Integer> sifted(SelectorIndexPrefilter prefilter) {
+        List<Long> all = positions(indexedJournal.walk(journal.oldestPosition(), journal.appendPosition(), null));
         return IntStream.range(0, all.size())
-                .filter(i -> sieve.mayMatch(all.get(i), 100, new QueueScanBudget()))
+                .filter(i -> prefilter.mayMatch(all.get(i), 100, new QueueScanBudget()))
                 .mapToObj(i -> i + 1)
                 .toList();
     }
 
     @Test
     void shouldUseIndexesNewerThanThePrefilter() throws Exception {
-        SelectorIndexPrefilter sieve = log.prefilterFor(MessageSelector.parse("order = 1234"));
+        SelectorIndexPrefilter prefilter = indexedJournal.prefilterFor(MessageSelector.parse("order = 1234"));
         append();
         awaitIndexes();
-        assertEquals(COUNT, sifted(sieve).size());
+        assertEquals(COUNT, sifted(prefilter).size());
 
         declared = List.of("order");
 
-        await(() -> sifted(sieve).size() < COUNT / 3);
-        assertTrue(sifted(sieve).contains(1234));
+        await(() -> sifted(prefilter).size() < COUNT / 3);
+        assertTrue(sifted(prefilter).contains(1234));
     }
 
     @Test
     void shouldPassRecordsAppendedAfterThePrefilterQuery() throws Exception {
         append();
         awaitIndexes();
-        SelectorIndexPrefilter sieve = log.prefilterFor(MessageSelector.parse("customer = 0"));
-        sifted(sieve);
+        SelectorIndexPrefilter prefilter = indexedJournal.prefilterFor(MessageSelector.parse("customer = 0"));
+        sifted(prefilter);
         long end = journal.appendPosition();
 
         append();
 
         for (long position :
-                positions(log.walk(end, journal.appendPosition(), null)).subList(0, RARE - 1)) {
-            assertTrue(sieve.mayMatch(position, 100, new QueueScanBudget()), "position=" + position);
+                positions(indexedJournal.walk(end, journal.appendPosition(), null)).subList(0, RARE - 1)) {
+            assertTrue(prefilter.mayMatch(position, 100, new QueueScanBudget()), "position=" + position);
         }
-        assertTrue(sieve.mayMatch(-1, 100, new QueueScanBudget()), "a message in memory");
+        assertTrue(prefilter.mayMatch(-1, 100, new QueueScanBudget()), "a message in memory");
     }
 
     @Test
@@ -320,7 +320,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
         long startNs = System.nanoTime();
         while (indexes().size() < 2) {
             assertTrue(System.nanoTime() - startNs < DEADLINE_NS, "waited for too long");
-            log.endCycle();
+            indexedJournal.endCycle();
             write(20, DurabilityLevel.OS);
             runTasks();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
@@ -385,7 +385,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
         append();
         awaitIndexes();
         append();
-        log.endCycle();
+        indexedJournal.endCycle();
 
         // The next index is due before the duty cycle ends in which this happens.
         JournalSegment newest = journal.segment(journal.appendPosition());
@@ -399,10 +399,10 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     @Test
     void shouldNotIndexSegmentsThatWillSoonBeDropped() {
         append();
-        log.endCycle();
+        indexedJournal.endCycle();
         passedNs += TimeUnit.SECONDS.toNanos(3);
         journal.dropBefore(journal.segment(journal.appendPosition()).basePosition());
-        log.endCycle();
+        indexedJournal.endCycle();
 
         append();
         passes(5);

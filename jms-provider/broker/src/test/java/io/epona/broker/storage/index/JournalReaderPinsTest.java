@@ -71,13 +71,13 @@ class JournalReaderPinsTest implements BrokerEventLoop {
             journal.claim(1, 0, journal.segmentLength());
             journal.commit(true);
         }
-        IndexedJournalScan walk = pin.walk(start, journal.appendPosition(), null);
+        IndexedJournalScan scan = pin.walk(start, journal.appendPosition(), null);
         JournalReadBudget budget = new JournalReadBudget();
         budget.refill(1);
 
         journal.dropBefore(journal.oldestEndPosition());
 
-        assertThrows(JournalFailedException.class, () -> walk.next(new JournalRecordView(), budget));
+        assertThrows(JournalFailedException.class, () -> scan.next(new JournalRecordView(), budget));
         assertEquals(NONE, pins.oldest());
     }
 }

@@ -106,13 +106,13 @@ class AdministratorsTest extends JmsTest {
     }
 
     private void decide(String user, Decision decision) throws Exception {
-        ResumableConnection link = ResumableConnection.connect(
+        ResumableConnection resumableConnection = ResumableConnection.connect(
                 new BrokerUriAndCredentials(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
         try {
-            link.handshake("");
-            decision.by(link.openSession(false).branches());
+            resumableConnection.handshake("");
+            decision.by(resumableConnection.openSession(false).branches());
         } finally {
-            link.close();
+            resumableConnection.close();
         }
     }
 }

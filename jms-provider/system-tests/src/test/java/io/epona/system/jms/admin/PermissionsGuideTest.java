@@ -43,10 +43,10 @@ class PermissionsGuideTest {
     }
 
     /** The deciding line, negative if it denies; 0 if no line matches. */
-    private static int line(Users users, Permission right, String destination, String... roles) {
+    private static int line(Users users, Permission permission, String destination, String... roles) {
         ScramVerifier verifier = ScramVerifier.of("secret".toCharArray(), ScramVerifier.MIN_ITERATIONS);
         User user = new User("alice", verifier, Set.copyOf(Arrays.asList(roles)));
-        AuthorizationDecision decision = users.decide(user, right, PermissionScope.parse(destination));
+        AuthorizationDecision decision = users.decide(user, permission, PermissionScope.parse(destination));
         return decision.isAllowed() ? decision.line() : -decision.line();
     }
 }

@@ -90,13 +90,13 @@ class GoldenBranchesTest {
     }
 
     private static void decide(EponaBroker broker, BranchVerb verb, BranchXid xid) throws Exception {
-        ResumableConnection link = ResumableConnection.connect(
+        ResumableConnection resumableConnection = ResumableConnection.connect(
                 new BrokerUriAndCredentials(EponaUri.parse(broker.uri()), Credentials.ANONYMOUS), failure -> {});
         try {
-            link.handshake("");
-            link.openSession(false).branches().complete(verb, xid);
+            resumableConnection.handshake("");
+            resumableConnection.openSession(false).branches().complete(verb, xid);
         } finally {
-            link.close();
+            resumableConnection.close();
         }
     }
 
