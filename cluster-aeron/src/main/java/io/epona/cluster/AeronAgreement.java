@@ -22,8 +22,8 @@ import io.epona.cluster.membership.ClusterMembershipRunner;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.NodeFormatVersions;
-import io.epona.cluster.peer.NodeStateForJoin;
-import io.epona.cluster.peer.NodeStateForJoin.Phase;
+import io.epona.cluster.peer.NodeJoinState;
+import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
@@ -260,7 +260,7 @@ public final class AeronAgreement implements Agreement {
                             .orElse(ReplicationStatus.NONE));
         }
 
-        private NodeStateForJoin stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {
+        private NodeJoinState stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {
             RaftLogExtent log = joined.map(ClusterMembershipRunner::lastLog).orElseGet(coordinator::log);
             return coordinator
                     .state(joined.filter(ClusterMembershipRunner::hasHistory).isPresent())
@@ -275,10 +275,10 @@ public final class AeronAgreement implements Agreement {
         }
 
         /** A node of a new cluster stays ready for the last one to start until a leader is elected. */
-        private NodeStateForJoin state(RaftStatus raft) {
+        private NodeJoinState state(RaftStatus raft) {
             Phase phase =
                     raft.role() == Role.LEADER ? Phase.LEADS : raft.log().lastTerm() < 0 ? Phase.READY : Phase.FOLLOWS;
-            NodeStateForJoin state = new NodeStateForJoin(
+            NodeJoinState state = new NodeJoinState(
                     settings.node(),
                     settings.describe(),
                     phase,

@@ -12,8 +12,8 @@ import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeFormatVersions;
-import io.epona.cluster.peer.NodeStateForJoin;
-import io.epona.cluster.peer.NodeStateForJoin.Phase;
+import io.epona.cluster.peer.NodeJoinState;
+import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerRequestServer;
@@ -74,7 +74,7 @@ class ClusterJoinCoordinatorTest {
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
-    private void open(int node, NodeStateForJoin state) throws IOException {
+    private void open(int node, NodeJoinState state) throws IOException {
         opened.add(PeerRequestServer.open(
                 settings(node).own(), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
                     @Override
@@ -100,8 +100,8 @@ class ClusterJoinCoordinatorTest {
                 }));
     }
 
-    private NodeStateForJoin state(int node, Phase phase) {
-        return new NodeStateForJoin(node, settings(0).describe(), phase, 0, 1, 0, 0);
+    private NodeJoinState state(int node, Phase phase) {
+        return new NodeJoinState(node, settings(0).describe(), phase, 0, 1, 0, 0);
     }
 
     private String refusal(int node) {
@@ -131,7 +131,7 @@ class ClusterJoinCoordinatorTest {
 
     @Test
     void shouldRejectInconsistentMemberLists() throws IOException {
-        open(1, new NodeStateForJoin(1, "others", Phase.FOLLOWS, 0, 0, 0, 0));
+        open(1, new NodeJoinState(1, "others", Phase.FOLLOWS, 0, 0, 0, 0));
         assertTrue(refusal(0).startsWith("nodes differ in cluster.members"));
     }
 

@@ -259,7 +259,11 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
                 directory.delete(CheckpointFormat.TEMPORARY_FILE);
             }
         } catch (IOException e) {
-            LOGGER.warn("checkpoint cannot be deleted: directory={} file={}", directory, CheckpointFormat.TEMPORARY_FILE, e);
+            LOGGER.warn(
+                    "checkpoint cannot be deleted: directory={} file={}",
+                    directory,
+                    CheckpointFormat.TEMPORARY_FILE,
+                    e);
         }
         isDone = true;
     }

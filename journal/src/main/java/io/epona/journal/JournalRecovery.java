@@ -128,7 +128,8 @@ final class JournalRecovery {
                 // Allocate the blocks, so that later fsyncs need not update metadata.
                 fill(file, 0, length);
             }
-            NextJournalSegmentPreparer.installAsSegment(directory, file, NextJournalSegmentPreparer.SPARSE_FILE, header);
+            NextJournalSegmentPreparer.installAsSegment(
+                    directory, file, NextJournalSegmentPreparer.SPARSE_FILE, header);
         } catch (IOException e) {
             file.close();
             throw e;

@@ -49,8 +49,10 @@ final class JournalSegmentListing {
 
     /** Reads all headers, oldest first, possibly none. Omits a newest file that is not a segment. */
     List<SegmentHeader> load() throws IOException, JournalOpenException {
-        List<String> names =
-                directory.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
+        List<String> names = directory.list().stream()
+                .filter(SegmentHeader::isFileName)
+                .sorted()
+                .toList();
         List<SegmentHeader> segments = new ArrayList<>();
         for (String name : names) {
             byte[] bytes = readHeader(name);

@@ -213,7 +213,8 @@ final class NextJournalSegmentPreparer {
         }
         if (taken != null) {
             publish(
-                    installAsSegment(directory.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
+                    installAsSegment(
+                            directory.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
                     taken);
         } else if (reserve.hasRoom(AMPLE_SEGMENTS)) {
             publish(installAsSegment(createSparseFile(directory, config.segmentLength()), SPARSE_FILE, wanted), null);
@@ -229,7 +230,8 @@ final class NextJournalSegmentPreparer {
     private synchronized long fail(SegmentHeader wanted, IOException cause, boolean isAwaited) {
         boolean isFirst = failure == null;
         if (isFirst) {
-            LOGGER.warn("next segment cannot be prepared: directory={} segment={}", directory, wanted.fileName(), cause);
+            LOGGER.warn(
+                    "next segment cannot be prepared: directory={} segment={}", directory, wanted.fileName(), cause);
         }
         failure = cause;
         if (isFirst || isUrgent && !isAwaited) {

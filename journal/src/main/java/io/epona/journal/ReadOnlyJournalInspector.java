@@ -44,7 +44,8 @@ public final class ReadOnlyJournalInspector {
     }
 
     /** Like {@link #open(Path)}, for files that are not a plain directory of segments. */
-    public static ReadOnlyJournalInspector open(StorageDirectory storageDirectory) throws IOException, JournalOpenException {
+    public static ReadOnlyJournalInspector open(StorageDirectory storageDirectory)
+            throws IOException, JournalOpenException {
         ReadOnlyJournalInspector inspection = new ReadOnlyJournalInspector(storageDirectory);
         inspection.list();
         return inspection;
@@ -71,7 +72,10 @@ public final class ReadOnlyJournalInspector {
     }
 
     private List<String> names() throws IOException {
-        return storageDirectory.list().stream().filter(SegmentHeader::isFileName).sorted().toList();
+        return storageDirectory.list().stream()
+                .filter(SegmentHeader::isFileName)
+                .sorted()
+                .toList();
     }
 
     /** Verifies and describes the checkpoint, if there is one. */
@@ -156,7 +160,9 @@ public final class ReadOnlyJournalInspector {
      * @throws JournalCorruptException if opening the journal would throw it
      */
     public long recover(JournalRecoveryHandler handler) throws IOException, JournalCorruptException {
-        return new CheckpointRecovery(storageDirectory, segments, handler).read().endPosition();
+        return new CheckpointRecovery(storageDirectory, segments, handler)
+                .read()
+                .endPosition();
     }
 
     private JournalRecoveryScan scan(JournalVisitor visitor) {

@@ -80,7 +80,8 @@ final class SegmentFileMaintenanceThread {
         syncedGroupsPosition = syncedPosition;
         fsyncs = new BackgroundSegmentFsyncs(directory, threading, this::poll);
         pool = new SpareSegmentPool(journal.spares());
-        reserve = new DiskFullSegmentReserve(directory, config.segmentLength(), pool, journal.isWholeFileLeft(), threading);
+        reserve = new DiskFullSegmentReserve(
+                directory, config.segmentLength(), pool, journal.isWholeFileLeft(), threading);
         next = new NextJournalSegmentPreparer(
                 directory, config, pool, reserve, journal.newest(), () -> tasks.addFirst(this::prepareNext));
         recycler = new JournalSegmentRecycler(

@@ -67,7 +67,8 @@ public final class SegmentJournal implements Journal {
         journalId = recoveredJournal.newest().journalId();
         hotTail = new JournalTailCache(config.writeBufferLength(), config.hotTailLength(), config.saturationLength());
         catalog = new JournalSegmentCatalog(directory);
-        recoveredJournal.segments()
+        recoveredJournal
+                .segments()
                 .forEach(segment -> catalog.add(
                         segment.basePosition(),
                         segment.segmentLength(),

@@ -155,7 +155,8 @@ class NextJournalSegmentPreparerTest {
         SimulatedDisk left = powerLoss(0);
         killed.close();
 
-        RecoveredJournal journal = new JournalRecovery(left, TestJournal.config().build(), view -> {}).run();
+        RecoveredJournal journal =
+                new JournalRecovery(left, TestJournal.config().build(), view -> {}).run();
         journal.file().close();
 
         assertTrue(journal.isWholeFileLeft());

@@ -36,7 +36,8 @@ class SegmentDropsTest {
     private void drop(int index, long atNs) throws IOException {
         long base = (long) index * SEGMENT_LENGTH;
         disk.open(SegmentHeader.fileName(base)).close();
-        recycler.add(new JournalSegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
+        recycler.add(
+                new JournalSegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + SEGMENT_LENGTH, base, atNs));
     }
 
     private long segmentCount() {

@@ -2,7 +2,7 @@ package io.epona.ra;
 
 import io.epona.demo.FreePortFinder;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.demo.appserver.DemoOrderProcessingScenario;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class ArquillianServerLifecycle {
             Pattern.compile("<network-listener(?=[^>]* protocol=\"admin-listener\")[^>]* port=\"(\\d+)\"");
 
     private Path configured;
-    private DemoOrderProcessingScenario scenario;
+    private OrderProcessingScenario scenario;
 
     void start(@Observes(precedence = 1) ManagerStarted event) throws IOException, InterruptedException {
         configured = Files.createTempFile("epona-server-", null);
@@ -39,7 +39,7 @@ public final class ArquillianServerLifecycle {
     private void start() throws IOException, InterruptedException {
         int port = FreePortFinder.find();
         int webPort = FreePortFinder.find();
-        scenario = new DemoOrderProcessingScenario(settings(webPort));
+        scenario = new OrderProcessingScenario(settings(webPort));
         scenario.startBroker();
         scenario.prepare();
         Path directory = scenario.serverDirectory();

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.demo.appserver.DemoOrderProcessingScenario;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -67,7 +67,7 @@ class CrashIT {
         boolean isFirst = step.equals("commit") || home.equals("epona.liberty");
         String where = "-Dcrash.directory=" + branches;
         StringWriter output = new StringWriter();
-        try (DemoOrderProcessingScenario scenario = new DemoOrderProcessingScenario(settings(home, configuration))) {
+        try (OrderProcessingScenario scenario = new OrderProcessingScenario(settings(home, configuration))) {
             scenario.add(CrashArchives.adapter(directory));
             scenario.startBroker();
             scenario.prepare();

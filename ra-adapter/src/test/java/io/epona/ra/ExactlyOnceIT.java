@@ -2,7 +2,7 @@ package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.appserver.DemoOrderProcessingScenario;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
@@ -70,7 +70,7 @@ class ExactlyOnceIT {
     }
 
     /** Whether the server has transactions in its log. */
-    private static boolean hasUnfinished(DemoOrderProcessingScenario scenario) throws IOException {
+    private static boolean hasUnfinished(OrderProcessingScenario scenario) throws IOException {
         Path log = scenario.serverDirectory().resolve("data").resolve("tx-object-store");
         assertTrue(Files.isDirectory(log), log::toString);
         try (Stream<Path> files = Files.find(
@@ -86,8 +86,8 @@ class ExactlyOnceIT {
     void shouldHaveOneRowAndOneAnswerForEachOrderWhateverIsKilled() throws Exception {
         StringWriter output = new StringWriter();
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        try (DemoOrderProcessingScenario scenario =
-                new DemoOrderProcessingScenario(WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS))) {
+        try (OrderProcessingScenario scenario =
+                new OrderProcessingScenario(WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS))) {
             scenario.startBroker();
             scenario.prepare();
             scenario.startServer(FREQUENT_RECOVERY);

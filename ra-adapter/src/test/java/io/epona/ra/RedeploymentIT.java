@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.demo.FreePortFinder;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.demo.appserver.DemoOrderProcessingScenario;
+import io.epona.demo.appserver.OrderProcessingScenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -111,7 +111,7 @@ class RedeploymentIT {
         ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
         port = FreePortFinder.find();
         StringWriter output = new StringWriter();
-        try (DemoOrderProcessingScenario scenario = new DemoOrderProcessingScenario(settings)) {
+        try (OrderProcessingScenario scenario = new OrderProcessingScenario(settings)) {
             scenario.startBroker();
             scenario.prepare();
             // Soft references would keep classes until memory is short.

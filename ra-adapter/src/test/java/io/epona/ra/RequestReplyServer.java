@@ -1,9 +1,9 @@
 package io.epona.ra;
 
+import io.epona.demo.appserver.ApplicationServer;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
-import io.epona.demo.appserver.DemoApplicationServer;
-import io.epona.perf.provider.BenchmarkPresetRegistry;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.PresetRegistry;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.URI;
@@ -21,7 +21,7 @@ final class RequestReplyServer implements AutoCloseable {
     private final String provider;
     private final BenchmarkTarget broker;
     private final RequestReplyLoad questions;
-    private DemoApplicationServer server;
+    private ApplicationServer server;
 
     /**
      * Starts the broker.
@@ -31,7 +31,7 @@ final class RequestReplyServer implements AutoCloseable {
     RequestReplyServer(Path directory, String provider) throws Exception {
         this.directory = directory;
         this.provider = provider;
-        broker = BenchmarkTarget.start(BenchmarkPresetRegistry.named(provider), directory);
+        broker = BenchmarkTarget.start(PresetRegistry.named(provider), directory);
         questions = new RequestReplyLoad(broker.connector(false).connect());
     }
 
@@ -55,7 +55,7 @@ final class RequestReplyServer implements AutoCloseable {
                 0);
         String url = broker.broker().orElseThrow().factory().url();
         int port = URI.create(url).getPort();
-        server = DemoApplicationServer.of(built.home(), Files.createDirectory(directory.resolve("server")), port);
+        server = ApplicationServer.of(built.home(), Files.createDirectory(directory.resolve("server")), port);
         server.prepare(settings);
         server.start(url, List.of("-Dartemis.port=" + port));
     }

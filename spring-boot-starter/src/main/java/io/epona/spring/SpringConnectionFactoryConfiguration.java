@@ -36,7 +36,8 @@ final class SpringConnectionFactoryConfiguration {
 
         @Bean("jmsConnectionFactory")
         @ConditionalOnBooleanProperty(name = "spring.jms.cache.enabled", havingValue = false)
-        EponaConnectionFactory plainJmsConnectionFactory(SpringBrokerConnectionSettings springBrokerConnectionSettings) {
+        EponaConnectionFactory plainJmsConnectionFactory(
+                SpringBrokerConnectionSettings springBrokerConnectionSettings) {
             return springBrokerConnectionSettings.factory();
         }
     }

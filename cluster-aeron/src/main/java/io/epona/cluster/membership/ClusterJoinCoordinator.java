@@ -9,8 +9,8 @@ import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.peer.NodeStateForJoin;
-import io.epona.cluster.peer.NodeStateForJoin.Phase;
+import io.epona.cluster.peer.NodeJoinState;
+import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.journal.JournalOpenException;
@@ -70,8 +70,8 @@ public final class ClusterJoinCoordinator {
      *
      * @param hasHistory whether the node has applied entries since it was admitted
      */
-    public NodeStateForJoin state(boolean hasHistory) {
-        return new NodeStateForJoin(
+    public NodeJoinState state(boolean hasHistory) {
+        return new NodeJoinState(
                 settings.node(), settings.describe(), hasHistory ? Phase.FOLLOWS : phase, journalId, -1, 0, 0);
     }
 

@@ -261,7 +261,8 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     private boolean startAeron() throws IOException {
         LastCommittedJournalBatch lastCommitted = member.head();
         requireCommitted(
-                lastCommitted, peers.poll(new NodeStatusReport.Query(lastCommitted.batchId().term(), false)));
+                lastCommitted,
+                peers.poll(new NodeStatusReport.Query(lastCommitted.batchId().term(), false)));
         try {
             RaftLogStartupRepair.Recovered log =
                     new RaftLogStartupRepair(settings.directory()).recover(lastCommitted.batchId(), logPosition);
@@ -299,13 +300,16 @@ public final class ClusterMembershipRunner implements AutoCloseable {
      */
     public static void requireCommitted(LastCommittedJournalBatch lastCommitted, List<NodeStatusReport> reports) {
         Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports)
-                .filter(found ->
-                        found.clusterId() == lastCommitted.clusterId() || found.clusterId() == 0 || lastCommitted.clusterId() == 0);
+                .filter(found -> found.clusterId() == lastCommitted.clusterId()
+                        || found.clusterId() == 0
+                        || lastCommitted.clusterId() == 0);
         if (leader.isPresent() && leader.get().details().termEnd() < lastCommitted.logPosition()) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,
-                    "journal has committed batches that the leader lacks: lastBatch=" + lastCommitted.batchId() + " logPosition="
-                            + lastCommitted.logPosition() + " leader=" + leader.get().node() + " termEndsThereAt="
+                    "journal has committed batches that the leader lacks: lastBatch=" + lastCommitted.batchId()
+                            + " logPosition="
+                            + lastCommitted.logPosition() + " leader="
+                            + leader.get().node() + " termEndsThereAt="
                             + leader.get().details().termEnd());
         }
     }

@@ -13,7 +13,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.log.RaftVoteFile;
-import io.epona.cluster.peer.NodeStateForJoin;
+import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerRequestServer;
@@ -143,7 +143,7 @@ final class Resync {
         if (found.isEmpty()) {
             return false;
         }
-        NodeStateForJoin leader = found.get().state();
+        NodeJoinState leader = found.get().state();
         // An earlier release reports no term as a follower, and gives no files as the leader.
         Optional<NodeStatusReport> source = choose(others.stream()
                 .filter(other ->
@@ -174,7 +174,7 @@ final class Resync {
     }
 
     /** A leader that is cut off believes for a while that it still leads. A busy one may miss a poll. */
-    private boolean isStillLeader(NodeStateForJoin leader, long askedNs) {
+    private boolean isStillLeader(NodeJoinState leader, long askedNs) {
         await(askedNs + 2 * heartbeatTimeoutNs);
         for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {
             for (NodeStatusReport later : peers.poll(NodeStatusReport.Query.NONE)) {

@@ -70,8 +70,7 @@ public final class ClusterSocketFactory {
     }
 
     public AeronUdpSocketSelector openSockets() throws IOException {
-        return new AeronUdpSocketSelector(
-                ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt);
+        return new AeronUdpSocketSelector(ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt);
     }
 
     private int memberAt(String endpoint) {

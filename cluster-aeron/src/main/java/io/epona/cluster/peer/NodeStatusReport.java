@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param alarm see {@code ClusterView.Member.alarm}
  */
 public record NodeStatusReport(
-        NodeStateForJoin state,
+        NodeJoinState state,
         ClusterNodeHealth health,
         NodeFormatVersions format,
         Role role,
@@ -50,7 +50,7 @@ public record NodeStatusReport(
     }
 
     public static NodeStatusReport ofEarlierRelease(
-            NodeStateForJoin state, ClusterNodeHealth health, NodeFormatVersions format) {
+            NodeJoinState state, ClusterNodeHealth health, NodeFormatVersions format) {
         Role role =
                 switch (state.phase()) {
                     case LEADS -> Role.LEADER;
@@ -94,7 +94,7 @@ public record NodeStatusReport(
     /** Reads what follows the {@link #MARK}. */
     static NodeStatusReport read(DataInput in, boolean hasReplication) throws IOException {
         return new NodeStatusReport(
-                NodeStateForJoin.read(in.readInt(), in),
+                NodeJoinState.read(in.readInt(), in),
                 ClusterNodeHealth.read(in),
                 NodeFormatVersions.read(in),
                 role(in.readUTF()),

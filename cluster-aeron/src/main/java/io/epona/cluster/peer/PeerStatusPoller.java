@@ -110,7 +110,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                     PeerConnection format = connect(member)) {
                 DataInputStream in = state.request(PeerRequestServer.ASK_STATE);
                 return NodeStatusReport.ofEarlierRelease(
-                        NodeStateForJoin.read(in.readInt(), in),
+                        NodeJoinState.read(in.readInt(), in),
                         ClusterNodeHealth.read(health.request(PeerRequestServer.ASK_HEALTH)),
                         NodeFormatVersions.read(format.request(PeerRequestServer.ASK_FORMAT)));
             }

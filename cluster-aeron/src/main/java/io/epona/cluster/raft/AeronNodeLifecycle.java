@@ -131,7 +131,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     private void launch() throws IOException {
-        MediaDriver.Context driver = sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
+        MediaDriver.Context driver =
+                sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         agents.launch(driver, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());

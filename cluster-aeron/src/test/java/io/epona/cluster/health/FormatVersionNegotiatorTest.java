@@ -7,7 +7,7 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeFormatVersions;
-import io.epona.cluster.peer.NodeStateForJoin;
+import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,8 +36,8 @@ class FormatVersionNegotiatorTest {
             null,
             false));
 
-    private static NodeStateForJoin state(int node) {
-        return new NodeStateForJoin(node, "members", NodeStateForJoin.Phase.FOLLOWS, 0, -1, 4096, 0);
+    private static NodeJoinState state(int node) {
+        return new NodeJoinState(node, "members", NodeJoinState.Phase.FOLLOWS, 0, -1, 4096, 0);
     }
 
     private static NodeStatusReport report(int node, int supported) {

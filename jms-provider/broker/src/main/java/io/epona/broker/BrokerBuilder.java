@@ -1,10 +1,10 @@
 package io.epona.broker;
 
-import io.epona.broker.security.reload.FollowerAccessControl;
-import io.epona.broker.security.reload.UserAndPermissionFiles;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.security.reload.FollowerAccessControl;
+import io.epona.broker.security.reload.UserAndPermissionFiles;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -44,11 +44,11 @@ public final class BrokerBuilder {
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
     private Limits limits = Limits.defaults();
     private Budgets budgets;
-    private int resumeGraceMs = BrokerCoreSettings.DEFAULT_GRACE_MS;
+    private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
     private Path users;
     private Path rights;
     private Boolean isAnonymousAllowed;
-    private BrokerCoreSettings.XaSettings xa = BrokerCoreSettings.XaSettings.DEFAULT;
+    private CoreSettings.XaSettings xa = CoreSettings.XaSettings.DEFAULT;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
     private LeaderFollowerStateMachine stateMachine;
@@ -135,8 +135,8 @@ public final class BrokerBuilder {
             throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
         }
         if (xa.timeoutMs() <= 0 || xa.outcomeRetentionMs() <= 0) {
-            throw invalid("transaction timeout and outcome retention must be positive: timeoutMs="
-                    + xa.timeoutMs() + " outcomeRetentionMs=" + xa.outcomeRetentionMs());
+            throw invalid("transaction timeout and outcome retention must be positive: timeoutMs=" + xa.timeoutMs()
+                    + " outcomeRetentionMs=" + xa.outcomeRetentionMs());
         }
         if (!usesTcp && vmName == null) {
             throw invalid("a broker without TCP needs a vmName");
@@ -265,7 +265,7 @@ public final class BrokerBuilder {
      * request another timeout. The default is five minutes.
      */
     public BrokerBuilder transactionTimeout(Duration timeout) {
-        xa = new BrokerCoreSettings.XaSettings(timeout.toMillis(), xa.outcomeRetentionMs());
+        xa = new CoreSettings.XaSettings(timeout.toMillis(), xa.outcomeRetentionMs());
         return this;
     }
 
@@ -274,11 +274,11 @@ public final class BrokerBuilder {
      * hour. The record of a lost client's sends and commits is retained equally long, but for at least two minutes.
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
-        xa = new BrokerCoreSettings.XaSettings(xa.timeoutMs(), retention.toMillis());
+        xa = new CoreSettings.XaSettings(xa.timeoutMs(), retention.toMillis());
         return this;
     }
 
-    BrokerCoreSettings.XaSettings xa() {
+    CoreSettings.XaSettings xa() {
         return xa;
     }
 

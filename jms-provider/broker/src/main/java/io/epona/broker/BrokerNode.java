@@ -1,11 +1,11 @@
 package io.epona.broker;
 
-import io.epona.broker.security.reload.FollowerAccessControl;
-import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.replica.Place;
+import io.epona.broker.security.reload.FollowerAccessControl;
+import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.tls.TlsException;
@@ -34,7 +34,8 @@ public final class BrokerNode implements AutoCloseable {
     private boolean isClosed;
     private volatile Throwable failure;
 
-    private BrokerNode(BrokerBuilder builder, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
+    private BrokerNode(
+            BrokerBuilder builder, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
         this.stateMachine = stateMachine;
         this.builder = builder.replica(stateMachine, users);
         this.onServing = onServing;
@@ -61,7 +62,8 @@ public final class BrokerNode implements AutoCloseable {
         try {
             List<Supplier<String>> checks = builder.reloadChecks(builder.tlsContext());
             users.start(builder.accessFiles());
-            stateMachine.consensus()
+            stateMachine
+                    .consensus()
                     .reportReloadErrors(() -> ReloadErrorMonitor.join(
                             users.error(), checks.stream().map(Supplier::get).toList()));
         } catch (TlsException | IllegalArgumentException e) {

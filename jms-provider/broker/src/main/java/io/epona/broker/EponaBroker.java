@@ -1,17 +1,17 @@
 package io.epona.broker;
 
-import io.epona.broker.security.reload.ReloadErrorMonitor;
-import io.epona.broker.security.reload.UsersAndPermissionsReloader;
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.replica.ResyncJournalFile;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.security.reload.ReloadErrorMonitor;
+import io.epona.broker.security.reload.UsersAndPermissionsReloader;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
-import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCorruptException;
@@ -109,7 +109,7 @@ public final class EponaBroker implements AutoCloseable {
                     brokerBuilder.durability().label());
         }
         reloader = openAccess();
-        BrokerCoreSettings coreSettings = coreSettings();
+        CoreSettings coreSettings = coreSettings();
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
             if (brokerBuilder.isDurable()) {
@@ -155,8 +155,8 @@ public final class EponaBroker implements AutoCloseable {
         listen(tls);
     }
 
-    private BrokerCoreSettings coreSettings() {
-        return new BrokerCoreSettings(
+    private CoreSettings coreSettings() {
+        return new CoreSettings(
                 brokerBuilder.limits(),
                 brokerBuilder.resumeGraceMs(),
                 brokerBuilder.isDurable(),
@@ -165,17 +165,19 @@ public final class EponaBroker implements AutoCloseable {
                 users(),
                 brokerBuilder.xa(),
                 brokerBuilder.stateMachine() == null
-                        ? BrokerCoreSettings.MAX_HEARTBEAT_MS
-                        : BrokerCoreSettings.CLUSTER_HEARTBEAT_MS,
+                        ? CoreSettings.MAX_HEARTBEAT_MS
+                        : CoreSettings.CLUSTER_HEARTBEAT_MS,
                 budgets.heap(),
-                BrokerCoreSettings.REJECTION_LIMIT,
+                CoreSettings.REJECTION_LIMIT,
                 QueueEntryChunk.CAPACITY);
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
         Path directory = brokerBuilder.directory();
-        if (brokerBuilder.isDurable() && brokerBuilder.stateMachine() == null && ResyncJournalFile.isOfClusterNode(directory)) {
+        if (brokerBuilder.isDurable()
+                && brokerBuilder.stateMachine() == null
+                && ResyncJournalFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
                     "this is the directory of a cluster node; start it with cluster.members, or convert it with"
@@ -185,8 +187,9 @@ public final class EponaBroker implements AutoCloseable {
 
     /** A broker would start there without any message, as if that were the restored state. */
     private void rejectUnrestoredDirectory() throws BrokerStartException {
-        Optional<String> problem =
-                brokerBuilder.isDurable() ? DataDirectoryLayout.whyUnusable(brokerBuilder.directory()) : Optional.empty();
+        Optional<String> problem = brokerBuilder.isDurable()
+                ? DataDirectoryLayout.whyUnusable(brokerBuilder.directory())
+                : Optional.empty();
         if (problem.isPresent()) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
         }
@@ -204,7 +207,8 @@ public final class EponaBroker implements AutoCloseable {
     static boolean isUnintentionallyOpen(BrokerBuilder brokerBuilder) {
         InetSocketAddress address = new InetSocketAddress(brokerBuilder.host(), 0);
         boolean wantsCertificates = brokerBuilder.tlsPort().isEmpty()
-                && brokerBuilder.tls()
+                && brokerBuilder
+                        .tls()
                         .filter(tls -> tls.clients() == ServerTls.ClientCertificates.REQUIRED)
                         .isPresent();
         return brokerBuilder.usesTcp()
@@ -217,7 +221,8 @@ public final class EponaBroker implements AutoCloseable {
 
     private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
         try {
-            return brokerBuilder.accessFiles()
+            return brokerBuilder
+                    .accessFiles()
                     .map(files -> new UsersAndPermissionsReloader(files, brokerBuilder::nodeUsers, transport))
                     .orElse(null);
         } catch (IllegalArgumentException e) {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.epona.broker.settings.Budgets;
 import io.epona.broker.core.transport.BrokerTransport;
+import io.epona.broker.settings.Budgets;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BrowsedDecoder;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.core.inbound.ClientSocketHandler;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -52,14 +52,14 @@ class LostProducerTest {
     private BrokerCore core;
 
     private void start(long retentionMs) throws Exception {
-        BrokerCoreSettings settings = new BrokerCoreSettings(
+        CoreSettings settings = new CoreSettings(
                 Limits.defaults(),
-                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                CoreSettings.DEFAULT_GRACE_MS,
                 true,
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                new BrokerCoreSettings.XaSettings(1_000, retentionMs));
+                new CoreSettings.XaSettings(1_000, retentionMs));
         BrokerEventLoop loop = new BrokerEventLoop() {
             @Override
             public Timer schedule(long delayMs, Runnable task) {

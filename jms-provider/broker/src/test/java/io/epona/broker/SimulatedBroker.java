@@ -1,8 +1,8 @@
 package io.epona.broker;
 
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -46,14 +46,14 @@ final class SimulatedBroker implements BrokerEventLoop {
     }
 
     void start() throws Exception {
-        BrokerCoreSettings settings = new BrokerCoreSettings(
+        CoreSettings settings = new CoreSettings(
                 LIMITS,
                 GRACE_MS,
                 true,
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT.with("#", PATIENT),
                 Users.none(),
-                new BrokerCoreSettings.XaSettings(RETENTION_MS, RETENTION_MS));
+                new CoreSettings.XaSettings(RETENTION_MS, RETENTION_MS));
         core = new BrokerCore(settings, journal::recover, this, this::nowMs);
         core.start();
     }

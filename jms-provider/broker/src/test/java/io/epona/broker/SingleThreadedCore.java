@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.core.inbound.ClientSocketHandler;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -47,14 +47,14 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
     }
 
     public SingleThreadedCore(DestinationSettings destinations) throws Exception {
-        BrokerCoreSettings settings = new BrokerCoreSettings(
+        CoreSettings settings = new CoreSettings(
                 Limits.defaults(),
-                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                CoreSettings.DEFAULT_GRACE_MS,
                 false,
                 Durability.MEMORY,
                 destinations,
                 Users.none(),
-                BrokerCoreSettings.XaSettings.DEFAULT);
+                CoreSettings.XaSettings.DEFAULT);
         core = new BrokerCore(settings, recovery -> new VolatileJournal(this), this, this::time);
         core.start();
     }

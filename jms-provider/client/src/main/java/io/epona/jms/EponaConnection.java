@@ -57,7 +57,8 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     /** Connects to a broker. Blocks for at most the connect timeout per host. {@link #register} must follow. */
     EponaConnection(BrokerUriAndCredentials target, EponaRuntime runtime, MessagingDomain domain) throws JMSException {
         this.runtime = runtime;
-        this.exceptionDispatcher = new ExceptionListenerDispatcher(runtime.client().platform());
+        this.exceptionDispatcher =
+                new ExceptionListenerDispatcher(runtime.client().platform());
         this.connectionConsumers = new ConnectionConsumerSet(this, exceptionDispatcher::add);
         this.sessions = new ConnectionSessionSet(lock, connectionConsumers);
         this.uri = target.uri();

@@ -5,8 +5,8 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.ServerSessionLoader;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.ConnectionConsumer;
 import jakarta.jms.JMSException;
@@ -31,7 +31,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private final ServerSessionPool pool;
     private final int maxMessages;
     private final ClientSession protocolSession;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final ServerSessionLoader loader;
     private final ClientConsumer consumer;
     /** Held during a close. */

@@ -4,7 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.ClientSessionSender;
+import io.epona.jms.link.SessionSender;
 import io.epona.jms.listener.AsyncSend;
 import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.message.EponaMessage;
@@ -29,7 +29,7 @@ final class JmsMessageSender {
     private static final int KEPT_LENGTH = 1024 * 1024;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final ClientSessionSender sender;
+    private final SessionSender sender;
     private final CompletionListenerDispatcher completions;
     private final ForeignSyntaxCheck foreignSyntax;
     private final String idPrefix;

@@ -15,7 +15,7 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SubscriptionOptions;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.SessionLock;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -37,7 +37,7 @@ final class JmsSessionState {
 
     private final SessionOwnerConnection connection;
     private final ClientSession protocolSession;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final int mode;
     private final boolean isXa;
     private final MessageListenerDispatcher dispatcher;

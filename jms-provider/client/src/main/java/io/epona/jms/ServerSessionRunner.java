@@ -3,9 +3,9 @@ package io.epona.jms;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.receive.SessionReceiver;
+import io.epona.jms.session.SessionLock;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -20,8 +20,8 @@ final class ServerSessionRunner {
     private static final AsyncLogger LOG = AsyncLogger.of(ServerSessionRunner.class);
 
     private final JmsSessionState session;
-    private final ClientSessionLock lock;
-    private final ClientSessionReceiver receiving;
+    private final SessionLock lock;
+    private final SessionReceiver receiving;
     private final ArrayDeque<ClientConsumer> loads = new ArrayDeque<>();
     private MessageListener listener;
 

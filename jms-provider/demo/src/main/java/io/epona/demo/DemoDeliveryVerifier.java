@@ -9,11 +9,11 @@ import java.util.Map;
 final class DemoDeliveryVerifier {
     private static final int EXAMPLE_LIMIT = 5;
 
-    private final List<DemoSentMessages> streams;
-    private final List<DemoDeliveryLedger.Subscription> subscriptions;
-    private final List<List<DemoSentTransaction.Entry>> unknownTransactions;
+    private final List<SentMessages> streams;
+    private final List<DeliveryLedger.Subscription> subscriptions;
+    private final List<List<SentTransaction.Entry>> unknownTransactions;
     /** Whether a message reached any consumer, by stream and sequence. */
-    private final Map<DemoSentMessages, boolean[]> arrived = new HashMap<>();
+    private final Map<SentMessages, boolean[]> arrived = new HashMap<>();
 
     private final List<String> examples = new ArrayList<>();
     private long consumed;
@@ -24,30 +24,30 @@ final class DemoDeliveryVerifier {
     private long torn;
 
     DemoDeliveryVerifier(
-            List<DemoSentMessages> streams,
-            List<DemoDeliveryLedger.Subscription> subscriptions,
-            List<List<DemoSentTransaction.Entry>> unknownTransactions) {
+            List<SentMessages> streams,
+            List<DeliveryLedger.Subscription> subscriptions,
+            List<List<SentTransaction.Entry>> unknownTransactions) {
         this.streams = streams;
         this.subscriptions = subscriptions;
         this.unknownTransactions = unknownTransactions;
         streams.forEach(sent -> arrived.put(sent, new boolean[sent.count()]));
     }
 
-    DemoVerificationResult run() {
-        for (DemoDeliveryLedger.Subscription subscription : subscriptions) {
+    VerificationResult run() {
+        for (DeliveryLedger.Subscription subscription : subscriptions) {
             checkSubscription(subscription);
         }
-        for (DemoSentMessages sent : streams) {
+        for (SentMessages sent : streams) {
             if (subscriptions.stream().noneMatch(s -> s.destination().equals(sent.destination()))) {
                 checkUnheard(sent);
             }
         }
         unknownTransactions.forEach(this::checkWhole);
-        return new DemoVerificationResult(
-                streams.stream().mapToLong(DemoSentMessages::count).sum(),
-                countOutcomes(DemoSendOutcome.CONFIRMED),
-                countOutcomes(DemoSendOutcome.ROLLED_BACK),
-                countOutcomes(DemoSendOutcome.UNKNOWN),
+        return new VerificationResult(
+                streams.stream().mapToLong(SentMessages::count).sum(),
+                countOutcomes(SendOutcome.CONFIRMED),
+                countOutcomes(SendOutcome.ROLLED_BACK),
+                countOutcomes(SendOutcome.UNKNOWN),
                 consumed,
                 lost,
                 duplicated,
@@ -57,33 +57,33 @@ final class DemoDeliveryVerifier {
                 List.copyOf(examples));
     }
 
-    private void checkSubscription(DemoDeliveryLedger.Subscription subscription) {
-        Map<Integer, DemoDeliveryCounter> tallies = new HashMap<>();
+    private void checkSubscription(DeliveryLedger.Subscription subscription) {
+        Map<Integer, DeliveryCounter> tallies = new HashMap<>();
         boolean isShared = subscription.logs().size() > 1;
-        for (DemoSentMessages sent : streams) {
+        for (SentMessages sent : streams) {
             if (sent.destination().equals(subscription.destination())) {
-                tallies.put(sent.id(), new DemoDeliveryCounter(sent, isShared));
+                tallies.put(sent.id(), new DeliveryCounter(sent, isShared));
             }
         }
         // A requeued message may arrive after its successors, at any consumer; so collect all requeues before checking
         // the order.
-        for (DemoReceivedMessages received : subscription.logs()) {
+        for (ReceivedMessages received : subscription.logs()) {
             received.read(new ReturnReader(tallies));
         }
-        for (DemoReceivedMessages received : subscription.logs()) {
-            tallies.values().forEach(DemoDeliveryCounter::beginLog);
+        for (ReceivedMessages received : subscription.logs()) {
+            tallies.values().forEach(DeliveryCounter::beginLog);
             received.read(new DeliveryReader(subscription, tallies));
         }
         tallies.values().forEach(tally -> checkConfirmed(subscription, tally));
     }
 
-    private void checkConfirmed(DemoDeliveryLedger.Subscription subscription, DemoDeliveryCounter tally) {
-        DemoSentMessages sent = tally.sent();
+    private void checkConfirmed(DeliveryLedger.Subscription subscription, DeliveryCounter tally) {
+        SentMessages sent = tally.sent();
         for (int sequence = 0; sequence < sent.count(); sequence++) {
             if (tally.consumedCount(sequence) > 1) {
                 duplicated += tally.consumedCount(sequence) - 1;
                 example("duplicated", subscription, sent.name(sequence));
-            } else if (sent.outcome(sequence) == DemoSendOutcome.CONFIRMED && !tally.mayBeConsumed(sequence)) {
+            } else if (sent.outcome(sequence) == SendOutcome.CONFIRMED && !tally.mayBeConsumed(sequence)) {
                 lost++;
                 example("lost", subscription, sent.name(sequence));
             }
@@ -91,29 +91,29 @@ final class DemoDeliveryVerifier {
         }
     }
 
-    private void checkUnheard(DemoSentMessages sent) {
+    private void checkUnheard(SentMessages sent) {
         for (int sequence = 0; sequence < sent.count(); sequence++) {
-            if (sent.outcome(sequence) == DemoSendOutcome.CONFIRMED) {
+            if (sent.outcome(sequence) == SendOutcome.CONFIRMED) {
                 lost++;
             }
         }
     }
 
-    private void checkWhole(List<DemoSentTransaction.Entry> transaction) {
+    private void checkWhole(List<SentTransaction.Entry> transaction) {
         long arrivedCount = transaction.stream()
                 .filter(entry -> arrived.get(entry.sent())[entry.sequence()])
                 .count();
         if (arrivedCount != 0 && arrivedCount != transaction.size()) {
             torn++;
-            DemoSentTransaction.Entry first = transaction.get(0);
+            SentTransaction.Entry first = transaction.get(0);
             addExample("torn: arrived=" + arrivedCount + " sent=" + transaction.size() + " first: "
                     + first.sent().name(first.sequence()));
         }
     }
 
-    private long countOutcomes(DemoSendOutcome outcome) {
+    private long countOutcomes(SendOutcome outcome) {
         long count = 0;
-        for (DemoSentMessages sent : streams) {
+        for (SentMessages sent : streams) {
             for (int sequence = 0; sequence < sent.count(); sequence++) {
                 count += sent.outcome(sequence) == outcome ? 1 : 0;
             }
@@ -121,7 +121,7 @@ final class DemoDeliveryVerifier {
         return count;
     }
 
-    private void example(String fault, DemoDeliveryLedger.Subscription subscription, String message) {
+    private void example(String fault, DeliveryLedger.Subscription subscription, String message) {
         addExample(fault + ": " + message + " subscription=" + subscription.name());
     }
 
@@ -132,42 +132,42 @@ final class DemoDeliveryVerifier {
     }
 
     /** Collects the requeued messages. */
-    private record ReturnReader(Map<Integer, DemoDeliveryCounter> tallies) implements DemoReceivedMessages.Reader {
+    private record ReturnReader(Map<Integer, DeliveryCounter> tallies) implements ReceivedMessages.Reader {
         @Override
-        public void delivery(int stream, int sequence, DemoDeliveryOutcome deliveryOutcome) {
-            DemoDeliveryCounter tally = tallies.get(stream);
-            if (deliveryOutcome != DemoDeliveryOutcome.CONSUMED && tally != null && tally.wasSent(sequence)) {
+        public void delivery(int stream, int sequence, DeliveryOutcome deliveryOutcome) {
+            DeliveryCounter tally = tallies.get(stream);
+            if (deliveryOutcome != DeliveryOutcome.CONSUMED && tally != null && tally.wasSent(sequence)) {
                 tally.addReturn(sequence, deliveryOutcome);
             }
         }
 
         @Override
-        public void settled(DemoDeliveryOutcome deliveryOutcome) {
+        public void settled(DeliveryOutcome deliveryOutcome) {
             // A return is a return whatever else was settled with it.
         }
     }
 
     /** Checks each delivery of one log. */
-    private final class DeliveryReader implements DemoReceivedMessages.Reader {
-        private final DemoDeliveryLedger.Subscription subscription;
-        private final Map<Integer, DemoDeliveryCounter> tallies;
+    private final class DeliveryReader implements ReceivedMessages.Reader {
+        private final DeliveryLedger.Subscription subscription;
+        private final Map<Integer, DeliveryCounter> tallies;
 
-        DeliveryReader(DemoDeliveryLedger.Subscription subscription, Map<Integer, DemoDeliveryCounter> tallies) {
+        DeliveryReader(DeliveryLedger.Subscription subscription, Map<Integer, DeliveryCounter> tallies) {
             this.subscription = subscription;
             this.tallies = tallies;
         }
 
         @Override
-        public void delivery(int stream, int sequence, DemoDeliveryOutcome deliveryOutcome) {
-            DemoDeliveryCounter tally = tallies.get(stream);
-            consumed += deliveryOutcome == DemoDeliveryOutcome.CONSUMED ? 1 : 0;
+        public void delivery(int stream, int sequence, DeliveryOutcome deliveryOutcome) {
+            DeliveryCounter tally = tallies.get(stream);
+            consumed += deliveryOutcome == DeliveryOutcome.CONSUMED ? 1 : 0;
             if (tally == null || !tally.wasSent(sequence)) {
                 phantom++;
                 example("never sent", subscription, "stream=" + stream + " sequence=" + sequence);
                 return;
             }
             String name = tally.sent().name(sequence);
-            if (tally.sent().outcome(sequence) == DemoSendOutcome.ROLLED_BACK) {
+            if (tally.sent().outcome(sequence) == SendOutcome.ROLLED_BACK) {
                 phantom++;
                 example("rolled back", subscription, name);
             }
@@ -175,7 +175,7 @@ final class DemoDeliveryVerifier {
                 reordered++;
                 example("reordered", subscription, name);
             }
-            if (deliveryOutcome != DemoDeliveryOutcome.CONSUMED && tally.isConsumedHere(sequence)) {
+            if (deliveryOutcome != DeliveryOutcome.CONSUMED && tally.isConsumedHere(sequence)) {
                 duplicated++;
                 example("delivered again", subscription, name);
             }
@@ -183,9 +183,9 @@ final class DemoDeliveryVerifier {
         }
 
         @Override
-        public void settled(DemoDeliveryOutcome deliveryOutcome) {
-            if (deliveryOutcome != DemoDeliveryOutcome.CONSUMED) {
-                tallies.values().forEach(DemoDeliveryCounter::endReturn);
+        public void settled(DeliveryOutcome deliveryOutcome) {
+            if (deliveryOutcome != DeliveryOutcome.CONSUMED) {
+                tallies.values().forEach(DeliveryCounter::endReturn);
             }
         }
     }

@@ -9,14 +9,14 @@ import org.HdrHistogram.Histogram;
 /** Prints the demo's progress once a second, and the ledger at the end. Times are relative to the start. */
 final class DemoProgressPrinter {
     private final PrintWriter out;
-    private final DemoDeliveryLedger ledger;
+    private final DeliveryLedger ledger;
     private long startNs = System.nanoTime();
     private long lastNs = startNs;
     private long lastConfirmed;
     private double sendingSeconds;
     private String rateAsked = "";
 
-    DemoProgressPrinter(PrintWriter out, DemoDeliveryLedger ledger) {
+    DemoProgressPrinter(PrintWriter out, DeliveryLedger ledger) {
         this.out = out;
         this.ledger = ledger;
     }
@@ -53,11 +53,7 @@ final class DemoProgressPrinter {
         sendingSeconds = (System.nanoTime() - startNs) / 1e9;
     }
 
-    void end(
-            DemoVerificationResult findings,
-            DemoSendLatencies latencies,
-            DemoOutageTimer outage,
-            List<String> failures) {
+    void end(VerificationResult findings, SendLatencies latencies, OutageTimer outage, List<String> failures) {
         print("");
         print("Ledger");
         count("sent", findings.sent(), "");

@@ -22,9 +22,9 @@ import java.util.List;
  */
 record DemoWorkload(
         ConnectionFactory factory,
-        DemoDeliveryLedger ledger,
-        DemoOutageTimer outage,
-        DemoSendLatencies latencies,
+        DeliveryLedger ledger,
+        OutageTimer outage,
+        SendLatencies latencies,
         int bodyLength,
         long intervalNs,
         int batch) {
@@ -40,7 +40,7 @@ record DemoWorkload(
     }
 
     /** Makes the accounts of a producer that sends to these destinations in turn. */
-    List<DemoSentMessages> streams(String producer, List<String> destinations) {
+    List<SentMessages> streams(String producer, List<String> destinations) {
         return destinations.stream().map(d -> ledger.stream(producer, d)).toList();
     }
 
@@ -50,7 +50,7 @@ record DemoWorkload(
         return uri.startsWith("topic://") ? session.createTopic(name) : session.createQueue(name);
     }
 
-    Message message(Session session, DemoSentMessages sent, int sequence, long sentNs) throws JMSException {
+    Message message(Session session, SentMessages sent, int sequence, long sentNs) throws JMSException {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(new byte[bodyLength]);
         message.setIntProperty(STREAM, sent.id());
@@ -63,7 +63,7 @@ record DemoWorkload(
     }
 
     /** Enters a delivery into a consumer's account, where it stays open. */
-    void delivered(DemoReceivedMessages received, Message message) throws JMSException {
+    void delivered(ReceivedMessages received, Message message) throws JMSException {
         received.delivered(message.getIntProperty(STREAM), message.getIntProperty(SEQUENCE));
         outage.delivered(message.getLongProperty(SENT_NS), System.nanoTime());
     }

@@ -27,11 +27,11 @@ public final class FailoverDemo implements Closeable {
 
     private final DemoSettings settings;
     private final DemoProgressPrinter printer;
-    private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
-    private final DemoOutageTimer outage = new DemoOutageTimer();
-    private final DemoSendLatencies latencies = new DemoSendLatencies(outage);
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final OutageTimer outage = new OutageTimer();
+    private final SendLatencies latencies = new SendLatencies(outage);
     private final Path directory;
-    private final DemoKillableBroker broker;
+    private final KillableBroker broker;
 
     /** @throws IOException if there is no room for a temporary directory */
     public FailoverDemo(DemoSettings settings, PrintWriter out) throws IOException {
@@ -39,8 +39,8 @@ public final class FailoverDemo implements Closeable {
         directory = Files.createTempDirectory("epona-demo-");
         printer = new DemoProgressPrinter(out, ledger);
         broker = settings.isCluster()
-                ? new DemoBrokerCluster(settings.mainClass(), directory, List.of(), List.of())
-                : new DemoSingleBroker(new DemoBrokerProcess.Launch(
+                ? new BrokerCluster(settings.mainClass(), directory, List.of(), List.of())
+                : new SingleBroker(new DemoBrokerProcess.Launch(
                         settings.mainClass(), directory, FreePortFinder.find(), List.of()));
     }
 
@@ -53,7 +53,7 @@ public final class FailoverDemo implements Closeable {
     public boolean run() throws IOException, InterruptedException {
         broker.start();
         printer.begin(settings, broker.describe(), directory);
-        DemoWorkerGroup workers = startCrew(broker.uri());
+        WorkerGroup workers = startCrew(broker.uri());
         workers.awaitBegun();
         long partMs = settings.duration().toMillis() / (broker.killCount() + 1);
         work(workers, partMs);
@@ -83,41 +83,37 @@ public final class FailoverDemo implements Closeable {
         }
     }
 
-    private boolean report(DemoWorkerGroup workers) {
+    private boolean report(WorkerGroup workers) {
         List<String> failures = new ArrayList<>(workers.failures());
         if (!outage.isOver()) {
             failures.add("clients did not resume: waitedMs=" + RESUME_LIMIT_MS);
         }
-        DemoVerificationResult findings = ledger.check();
+        VerificationResult findings = ledger.check();
         printer.end(findings, latencies, outage, failures);
         return findings.isClean() && failures.isEmpty();
     }
 
-    private DemoWorkerGroup startCrew(String uri) {
+    private WorkerGroup startCrew(String uri) {
         long intervalNs = settings.ratePerSecond() == 0 ? 0 : PRODUCERS * 1_000_000_000L / settings.ratePerSecond();
         DemoWorkload load = new DemoWorkload(
                 new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
-        DemoWorkerGroup workers = new DemoWorkerGroup(ledger);
+        WorkerGroup workers = new WorkerGroup(ledger);
         for (int i = 0; i < QUEUES.size(); i++) {
             String queue = QUEUES.get(i);
             String name = "consumer-" + (i + 1);
             workers.startConsumer(
-                    name,
-                    i % 2 == 0
-                            ? new DemoAutoAcknowledgeConsumer(load, queue)
-                            : new DemoTransactedConsumer(load, queue));
+                    name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
         }
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);
-            List<DemoSentMessages> streams = load.streams(name, QUEUES);
+            List<SentMessages> streams = load.streams(name, QUEUES);
             workers.startProducer(
-                    name,
-                    i % 2 == 0 ? new DemoBlockingProducer(load, streams) : new DemoTransactedProducer(load, streams));
+                    name, i % 2 == 0 ? new BlockingProducer(load, streams) : new TransactedProducer(load, streams));
         }
         return workers;
     }
 
-    private void work(DemoWorkerGroup workers, long durationMs) throws InterruptedException {
+    private void work(WorkerGroup workers, long durationMs) throws InterruptedException {
         long endNs = System.nanoTime() + durationMs * 1_000_000;
         long remainingMs = durationMs;
         while (remainingMs > 0 && !ConditionPoller.await(workers::hasFailed, Math.min(TICK_MS, remainingMs))) {

@@ -2,6 +2,6 @@
  * The failover demo, and the ledger and process control that the system tests share with it. Entry type: {@link
  * io.epona.demo.FailoverDemo}. Each worker has its own thread and connection.
  *
- * <p>Start with {@link io.epona.demo.FailoverDemo} and {@code DemoDeliveryLedger}.
+ * <p>Start with {@link io.epona.demo.FailoverDemo} and {@code DeliveryLedger}.
  */
 package io.epona.demo;

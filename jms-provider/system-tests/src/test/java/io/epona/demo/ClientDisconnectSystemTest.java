@@ -35,8 +35,8 @@ class ClientDisconnectSystemTest {
 
     private final long seed = Long.getLong("epona.seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
-    private final DemoOutageTimer outage = new DemoOutageTimer();
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final OutageTimer outage = new OutageTimer();
     private final List<FrameProxy> proxies = new ArrayList<>();
 
     @TempDir
@@ -66,15 +66,14 @@ class ClientDisconnectSystemTest {
                 List.of("--config", config.toString()),
                 QuickJvm.options());
         broker = DemoBrokerProcess.start(launch).awaitReady();
-        DemoWorkerGroup workers = new DemoWorkerGroup(ledger);
+        WorkerGroup workers = new WorkerGroup(ledger);
         for (int i = 0; i < CONSUMERS; i++) {
-            workers.startConsumer("consumer-" + i, new DemoTransactedConsumer(newLoad(), QUEUE));
+            workers.startConsumer("consumer-" + i, new TransactedConsumer(newLoad(), QUEUE));
         }
         DemoWorkload sending = newLoad();
-        workers.startProducer("batches", new DemoTransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
+        workers.startProducer("batches", new TransactedProducer(sending, sending.streams("batches", List.of(QUEUE))));
         DemoWorkload blocking = newLoad();
-        workers.startProducer(
-                "blocking", new DemoBlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
+        workers.startProducer("blocking", new BlockingProducer(blocking, blocking.streams("blocking", List.of(QUEUE))));
         workers.awaitBegun();
 
         for (int i = 0; i < CUTS && !workers.hasFailed(); i++) {
@@ -84,7 +83,7 @@ class ClientDisconnectSystemTest {
         workers.stopProducers();
         workers.drain();
         workers.stopConsumers();
-        DemoVerificationResult findings = ledger.check();
+        VerificationResult findings = ledger.check();
         String state = "seed=" + seed + " " + findings + " failures=" + workers.failures();
         assertEquals(List.of(), workers.failures(), state);
         // Order is not checked: messages prefetched by a lost client may be redelivered after their successors.
@@ -100,13 +99,13 @@ class ClientDisconnectSystemTest {
                 new EponaConnectionFactory(proxy.uri()),
                 ledger,
                 outage,
-                new DemoSendLatencies(outage),
+                new SendLatencies(outage),
                 BODY_LENGTH,
                 0,
                 BATCH);
     }
 
-    private void cutOff(DemoWorkerGroup workers, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
+    private void cutOff(WorkerGroup workers, FrameProxy proxy, boolean isBrokerKilled) throws Exception {
         proxy.leadTo(Ports.next());
         proxy.cut();
         if (isBrokerKilled) {

@@ -55,12 +55,12 @@ class ClusterJoinSystemTest {
     void shouldResyncANodeThatLostItsDisk() throws Exception {
         Path settings = Files.writeString(directory.resolve("epona.conf"), "cluster.logLength=67108864\n");
         List<String> options = List.of("--config", settings.toString(), "--segment-length", "4194304");
-        try (DemoBrokerCluster cluster =
-                new DemoBrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
+        try (BrokerCluster cluster =
+                new BrokerCluster(EponaCli.class.getName(), directory, options, QuickJvm.options())) {
             cluster.start();
             EponaConnectionFactory factory = new EponaConnectionFactory(cluster.uri());
-            int wiped = (cluster.leader() + 1) % DemoBrokerCluster.NODES;
-            int other = (cluster.leader() + 2) % DemoBrokerCluster.NODES;
+            int wiped = (cluster.leader() + 1) % BrokerCluster.NODES;
+            int other = (cluster.leader() + 2) % BrokerCluster.NODES;
             try (JMSContext context = factory.createContext()) {
                 send(context, "1", "2");
                 cluster.node(wiped).kill();
@@ -101,8 +101,8 @@ class ClusterJoinSystemTest {
 
     @Test
     void shouldConvertAStandaloneBrokerToACluster() throws Exception {
-        try (DemoBrokerCluster cluster =
-                new DemoBrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
+        try (BrokerCluster cluster =
+                new BrokerCluster(EponaCli.class.getName(), directory, List.of(), QuickJvm.options())) {
             try (EponaBroker single = EponaBroker.builder()
                             .dataDirectory(cluster.directory(1))
                             .port(0)
@@ -120,7 +120,7 @@ class ClusterJoinSystemTest {
             }
             cluster.node(second).kill();
             awaitWords(
-                    cluster.node(DemoBrokerCluster.NODES - first - second),
+                    cluster.node(BrokerCluster.NODES - first - second),
                     "waiting for a majority: 1 of 3 nodes, missing=localhost:");
         }
     }

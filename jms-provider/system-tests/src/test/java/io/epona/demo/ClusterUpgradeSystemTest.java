@@ -38,7 +38,7 @@ class ClusterUpgradeSystemTest {
                 destinations.indexed.indexedProperties=customer
                 destinations.history.retentionBytes=1000000
                 """);
-        try (DemoBrokerCluster cluster = new DemoBrokerCluster(
+        try (BrokerCluster cluster = new BrokerCluster(
                 EponaCli.class.getName(), directory, List.of("--config", settings.toString()), QuickJvm.options())) {
             long startNs = System.nanoTime();
             cluster.start(0);

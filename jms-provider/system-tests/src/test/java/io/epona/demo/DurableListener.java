@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** Receives from a durable subscription of a topic through a message listener. */
-final class DurableListener implements DemoWorkerThread.Job {
+final class DurableListener implements WorkerThread.Job {
     private static final String CLIENT_ID = "kill-test";
     private static final String SUBSCRIPTION = "all-news";
 
     private final DemoWorkload load;
     private final String topic;
-    private final DemoReceivedMessages received;
+    private final ReceivedMessages received;
     private final AtomicReference<JMSException> failure = new AtomicReference<>();
 
     DurableListener(DemoWorkload load, String topic) {
@@ -56,7 +56,7 @@ final class DurableListener implements DemoWorkerThread.Job {
     private void onMessage(Message message) {
         try {
             load.delivered(received, message);
-            received.settle(DemoDeliveryOutcome.CONSUMED);
+            received.settle(DeliveryOutcome.CONSUMED);
         } catch (JMSException e) {
             failure.compareAndSet(null, e);
         }

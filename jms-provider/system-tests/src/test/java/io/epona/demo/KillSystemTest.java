@@ -71,7 +71,7 @@ class KillSystemTest {
 
     private void kill(int round) throws IOException, InterruptedException {
         DemoWorkload load = newLoad(round * STREAMS_PER_ROUND);
-        DemoWorkerGroup workers = startCrew(load);
+        WorkerGroup workers = startCrew(load);
         workers.awaitBegun();
         for (int kill = 0; kill < KILLS_PER_ROUND; kill++) {
             ConditionPoller.await(workers::hasFailed, random.nextInt(MAX_LOAD_MS));
@@ -82,7 +82,7 @@ class KillSystemTest {
         workers.stopProducers();
         workers.drain();
         workers.stopConsumers();
-        DemoVerificationResult findings = load.ledger().check();
+        VerificationResult findings = load.ledger().check();
         String state = "seed=" + seed + " round=" + round + " " + findings + " failures=" + workers.failures();
         assertEquals(List.of(), workers.failures(), state);
         assertTrue(findings.isClean(), state);
@@ -90,7 +90,7 @@ class KillSystemTest {
     }
 
     /** The next kill may come at any moment, including during recovery or while clients resume. */
-    private void restartBroker(DemoOutageTimer outage) throws IOException {
+    private void restartBroker(OutageTimer outage) throws IOException {
         outage.brokerKilled(System.nanoTime());
         broker.kill();
         if (random.nextInt(4) == 0) {
@@ -102,29 +102,29 @@ class KillSystemTest {
     }
 
     private DemoWorkload newLoad(int firstStreamId) {
-        DemoOutageTimer outage = new DemoOutageTimer();
+        OutageTimer outage = new OutageTimer();
         return new DemoWorkload(
                 new EponaConnectionFactory("epona://127.0.0.1:" + launch.port()),
-                new DemoDeliveryLedger(firstStreamId),
+                new DeliveryLedger(firstStreamId),
                 outage,
-                new DemoSendLatencies(outage),
+                new SendLatencies(outage),
                 BODY_LENGTH,
                 0,
                 BATCH);
     }
 
-    private static DemoWorkerGroup startCrew(DemoWorkload load) {
-        DemoWorkerGroup workers = new DemoWorkerGroup(load.ledger());
-        workers.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, FIRST));
-        workers.startConsumer("transacted", new DemoTransactedConsumer(load, SECOND));
+    private static WorkerGroup startCrew(DemoWorkload load) {
+        WorkerGroup workers = new WorkerGroup(load.ledger());
+        workers.startConsumer("auto", new AutoAcknowledgeConsumer(load, FIRST));
+        workers.startConsumer("transacted", new TransactedConsumer(load, SECOND));
         workers.startConsumer("durable", new DurableListener(load, NEWS));
-        workers.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, GROUPS));
-        workers.startConsumer("group-2", new DemoTransactedConsumer(load, GROUPS));
+        workers.startConsumer("group-1", new AutoAcknowledgeConsumer(load, GROUPS));
+        workers.startConsumer("group-2", new TransactedConsumer(load, GROUPS));
         List<String> all = List.of(FIRST, SECOND, GROUPS, NEWS);
-        workers.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", all)));
+        workers.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", all)));
         List<String> queues = List.of(FIRST, SECOND);
-        workers.startProducer("batches-1", new DemoTransactedProducer(load, load.streams("batches-1", queues)));
-        workers.startProducer("batches-2", new DemoTransactedProducer(load, load.streams("batches-2", all)));
+        workers.startProducer("batches-1", new TransactedProducer(load, load.streams("batches-1", queues)));
+        workers.startProducer("batches-2", new TransactedProducer(load, load.streams("batches-2", all)));
         return workers;
     }
 }

@@ -21,24 +21,24 @@ public final class LedgerLoad implements AutoCloseable {
     /** More messages than can be in flight, so that some of them were sent after the wait began. */
     private static final int PROGRESS = 3 * BATCH;
 
-    private final DemoDeliveryLedger ledger = new DemoDeliveryLedger();
-    private final DemoWorkerGroup workers = new DemoWorkerGroup(ledger);
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final WorkerGroup workers = new WorkerGroup(ledger);
     private final AtomicLong longestPauseNs = new AtomicLong();
 
     /** Returns when all workers are connected. The names of their queues start with the prefix. */
     public LedgerLoad(ConnectionFactory factory, String prefix) throws InterruptedException {
-        DemoOutageTimer outage = new DemoOutageTimer();
+        OutageTimer outage = new OutageTimer();
         DemoWorkload load = new DemoWorkload(
-                factory, ledger, outage, new DemoSendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
+                factory, ledger, outage, new SendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
         List<String> queues = Stream.of("auto", "transacted", "groups")
                 .map(name -> "queue://" + prefix + name)
                 .toList();
-        workers.startConsumer("auto", new DemoAutoAcknowledgeConsumer(load, queues.get(0)));
-        workers.startConsumer("transacted", new DemoTransactedConsumer(load, queues.get(1)));
-        workers.startConsumer("group-1", new DemoAutoAcknowledgeConsumer(load, queues.get(2)));
-        workers.startConsumer("group-2", new DemoTransactedConsumer(load, queues.get(2)));
-        workers.startProducer("blocking", new DemoBlockingProducer(load, load.streams("blocking", queues)));
-        workers.startProducer("batches", new DemoTransactedProducer(load, load.streams("batches", queues)));
+        workers.startConsumer("auto", new AutoAcknowledgeConsumer(load, queues.get(0)));
+        workers.startConsumer("transacted", new TransactedConsumer(load, queues.get(1)));
+        workers.startConsumer("group-1", new AutoAcknowledgeConsumer(load, queues.get(2)));
+        workers.startConsumer("group-2", new TransactedConsumer(load, queues.get(2)));
+        workers.startProducer("blocking", new BlockingProducer(load, load.streams("blocking", queues)));
+        workers.startProducer("batches", new TransactedProducer(load, load.streams("batches", queues)));
         workers.startProducer("pauses", this::measurePauses);
         workers.awaitBegun();
     }
@@ -81,7 +81,7 @@ public final class LedgerLoad implements AutoCloseable {
         workers.stopProducers();
         workers.drain();
         workers.stopConsumers();
-        DemoVerificationResult findings = ledger.check();
+        VerificationResult findings = ledger.check();
         assertEquals(List.of(), workers.failures(), () -> "clients have failed: " + findings);
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + findings);
         return findings.confirmed();

@@ -33,8 +33,8 @@ final class SendProbe {
 
     /** Latencies of sequential blocking sends, in nanoseconds, while a consumer drains the queue. */
     Histogram blockingBesideConsumer() throws JMSException, InterruptedException {
-        DemoWorkerThread consumer =
-                DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
+        WorkerThread consumer =
+                WorkerThread.start("figures-consumer", isRunning -> consume(isRunning, new LongAdder()));
         try {
             return blocking();
         } finally {
@@ -64,8 +64,7 @@ final class SendProbe {
     /** Messages per second received while one producer keeps a window of unconfirmed sends. */
     double windowed() throws JMSException, InterruptedException {
         LongAdder received = new LongAdder();
-        DemoWorkerThread consumer =
-                DemoWorkerThread.start("figures-consumer", isRunning -> consume(isRunning, received));
+        WorkerThread consumer = WorkerThread.start("figures-consumer", isRunning -> consume(isRunning, received));
         long countedFrom = 0;
         long measureNs = System.nanoTime() + durationNs;
         long countedNs = 0;
@@ -102,7 +101,7 @@ final class SendProbe {
                 MessageConsumer consumer = session.createConsumer(DestinationUriParser.of(session, QUEUE))) {
             connection.start();
             while (isRunning.getAsBoolean()) {
-                if (consumer.receive(DemoAutoAcknowledgeConsumer.POLL_MS) != null) {
+                if (consumer.receive(AutoAcknowledgeConsumer.POLL_MS) != null) {
                     received.increment();
                 }
             }

@@ -167,7 +167,8 @@ public final class DiskFullSegmentReserve {
         if (isNowFull != isFull) {
             isFull = isNowFull;
             if (isNowFull) {
-                LOGGER.warn("disk is full: directory={} spares={} required={}", directory, pool.count(), requiredSpace());
+                LOGGER.warn(
+                        "disk is full: directory={} spares={} required={}", directory, pool.count(), requiredSpace());
             } else {
                 LOGGER.info("disk has room again: directory={} spares={}", directory, pool.count());
             }

@@ -2,17 +2,17 @@ package io.epona.perf.cli;
 
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
-import io.epona.perf.load.BenchmarkDisconnectInjector;
-import io.epona.perf.load.BenchmarkLoadRun;
 import io.epona.perf.load.BenchmarkProgressListener;
-import io.epona.perf.load.BenchmarkRawMeasurements;
+import io.epona.perf.load.DisconnectInjector;
+import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.machine.BenchmarkClock;
-import io.epona.perf.machine.BenchmarkMachineDescription;
 import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.machine.ProcessResourceUsage;
-import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.BenchmarkProxiedConnections;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.BrokerProcess;
+import io.epona.perf.provider.ProxiedConnections;
 import io.epona.perf.report.LatencyIntervalLog;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
@@ -47,7 +47,7 @@ final class BenchmarkRunner {
         this.target = target;
 
         this.arguments = arguments;
-        machine = new LinkedHashMap<>(BenchmarkMachineDescription.describe(data));
+        machine = new LinkedHashMap<>(MachineDescription.describe(data));
         // Measure fsync now and on the same disk: it is the lower bound for a durable send.
         machine.put(
                 "fdatasync",
@@ -65,7 +65,7 @@ final class BenchmarkRunner {
             usage.onTick(tick);
             watchers.forEach(listener -> listener.onTick(tick));
         };
-        BenchmarkRawMeasurements outcome = workload.cutIntervalS() == 0
+        RawMeasurements outcome = workload.cutIntervalS() == 0
                 ? runLoad(target.driver(workload), workload, number, all)
                 : runWithCuts(workload, number, all);
         return new BenchmarkResult(
@@ -98,10 +98,10 @@ final class BenchmarkRunner {
         }
     }
 
-    private BenchmarkRawMeasurements runLoad(
+    private RawMeasurements runLoad(
             BenchmarkDriver driver, BenchmarkWorkload workload, int number, BenchmarkProgressListener listener)
             throws Exception {
-        BenchmarkLoadRun run = new BenchmarkLoadRun(driver, workload, number, target.processes(), listener);
+        LoadRun run = new LoadRun(driver, workload, number, target.processes(), listener);
         if (workload.probeRatePerS() == 0) {
             return run.run();
         }
@@ -109,11 +109,10 @@ final class BenchmarkRunner {
         return run.runBeside(target.driver(quiet), quiet);
     }
 
-    private BenchmarkRawMeasurements runWithCuts(
-            BenchmarkWorkload workload, int number, BenchmarkProgressListener listener) throws Exception {
-        try (BenchmarkProxiedConnections detours = target.proxiedConnections()) {
-            BenchmarkDisconnectInjector cutter =
-                    new BenchmarkDisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
+    private RawMeasurements runWithCuts(BenchmarkWorkload workload, int number, BenchmarkProgressListener listener)
+            throws Exception {
+        try (ProxiedConnections detours = target.proxiedConnections()) {
+            DisconnectInjector cutter = new DisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
             BenchmarkDriver driver = new JmsBenchmarkDriver(target.connector(false)::connect, detours::connect);
             return runLoad(driver, workload, number, tick -> {
                 listener.onTick(tick);
@@ -143,7 +142,7 @@ final class BenchmarkRunner {
 
         private Map<String, Object> toMap() {
             Map<String, Object> map = new LinkedHashMap<>();
-            target.broker().map(BenchmarkBrokerProcess::readyMs).ifPresent(ms -> map.put("readyMs", ms));
+            target.broker().map(BrokerProcess::readyMs).ifPresent(ms -> map.put("readyMs", ms));
             if (first != null && first != last) {
                 map.put("cpuPercent", last.cpuPercentSince(first));
                 map.put("residentBytes", last.residentBytes());

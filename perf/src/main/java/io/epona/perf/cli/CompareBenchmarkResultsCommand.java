@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.report.BenchmarkHtmlReport;
-import io.epona.perf.report.BenchmarkResultComparison;
+import io.epona.perf.report.HtmlReport;
+import io.epona.perf.report.ResultComparison;
 import io.epona.perf.result.BenchmarkResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,10 +41,8 @@ final class CompareBenchmarkResultsCommand implements Callable<Integer> {
         for (Path file : files) {
             results.add(BenchmarkResult.read(file));
         }
-        spec.commandLine()
-                .getOut()
-                .print(BenchmarkResultComparison.table(results).text());
-        Files.writeString(html, BenchmarkHtmlReport.page(results));
+        spec.commandLine().getOut().print(ResultComparison.table(results).text());
+        Files.writeString(html, HtmlReport.page(results));
         spec.commandLine().getOut().println("page: " + html);
         spec.commandLine().getOut().flush();
         return PerfExitCode.DONE;

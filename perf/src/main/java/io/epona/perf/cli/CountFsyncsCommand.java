@@ -1,11 +1,11 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.BenchmarkLoadRun;
-import io.epona.perf.load.BenchmarkRawMeasurements;
+import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.machine.FsyncSyscallCounter;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.report.BenchmarkNumberFormat;
-import io.epona.perf.report.BenchmarkTextTable;
+import io.epona.perf.report.NumberFormat;
+import io.epona.perf.report.TextTable;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +30,10 @@ final class CountFsyncsCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkWorkloadOptions workload;
+    private WorkloadOptions workload;
 
     @Override
     public Integer call() throws Exception {
@@ -44,14 +44,14 @@ final class CountFsyncsCommand implements Callable<Integer> {
                         PerfExitCode.USAGE, "syncs requires a broker started by the harness", null);
             }
             int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-            BenchmarkTextTable table = new BenchmarkTextTable("system call", "node", "calls", "for a message");
+            TextTable table = new TextTable("system call", "node", "calls", "for a message");
             List<FsyncSyscallCounter> traces = new ArrayList<>();
-            BenchmarkRawMeasurements outcome;
+            RawMeasurements outcome;
             try {
                 for (ProcessHandle node : opened.processes()) {
                     traces.add(FsyncSyscallCounter.start(node.pid(), target.data()));
                 }
-                outcome = new BenchmarkLoadRun(opened.driver(work), work, number, opened.processes(), tick -> {}).run();
+                outcome = new LoadRun(opened.driver(work), work, number, opened.processes(), tick -> {}).run();
                 for (int node = 0; node < traces.size(); node++) {
                     addCalls(
                             table,
@@ -73,11 +73,11 @@ final class CountFsyncsCommand implements Callable<Integer> {
         }
     }
 
-    private static void addCalls(BenchmarkTextTable table, int node, Map<String, Long> calls, long sent) {
+    private static void addCalls(TextTable table, int node, Map<String, Long> calls, long sent) {
         calls.forEach((name, count) -> table.add(List.of(
                 name,
                 Integer.toString(node),
                 count.toString(),
-                BenchmarkNumberFormat.significant((double) count / Math.max(1, sent)))));
+                NumberFormat.significant((double) count / Math.max(1, sent)))));
     }
 }

@@ -2,10 +2,10 @@ package io.epona.perf.cli;
 
 import io.epona.perf.load.BenchmarkProgressListener.Stage;
 import io.epona.perf.load.BenchmarkProgressListener.Tick;
-import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.report.BenchmarkNumberFormat;
+import io.epona.perf.provider.BrokerProcess;
+import io.epona.perf.provider.ConnectionSupplier;
+import io.epona.perf.report.NumberFormat;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.workload.BenchmarkWorkload;
 import jakarta.jms.BytesMessage;
@@ -39,10 +39,10 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkWorkloadOptions workload;
+    private WorkloadOptions workload;
 
     @Option(names = "--rounds", defaultValue = "10", description = "Number of failovers (default: ${DEFAULT-VALUE}).")
     private int rounds;
@@ -91,7 +91,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
                     null);
         }
         try (BenchmarkTarget opened = target.open()) {
-            BenchmarkBrokerProcess broker = opened.broker()
+            BrokerProcess broker = opened.broker()
                     .filter(started -> started.nodeCount() > 1)
                     .orElseThrow(() -> new PerfCommandException(
                             PerfExitCode.USAGE,
@@ -123,12 +123,12 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
 
     /** Kills the leader after {@code --kill-after} measured seconds. */
     private final class LeaderKiller {
-        private final BenchmarkBrokerProcess broker;
+        private final BrokerProcess broker;
         private int ticks;
         private double sentPerS;
         private int killed = -1;
 
-        LeaderKiller(BenchmarkBrokerProcess broker) {
+        LeaderKiller(BrokerProcess broker) {
             this.broker = broker;
         }
 
@@ -142,7 +142,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    private void fill(BenchmarkConnectionSupplier connector) throws JMSException, IOException, InterruptedException {
+    private void fill(ConnectionSupplier connector) throws JMSException, IOException, InterruptedException {
         Connection connection = connector.connect();
         try (Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             MessageProducer producer = session.createProducer(session.createQueue("perf_queued"));
@@ -163,9 +163,9 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     }
 
     private void show(Round round) {
-        print("sent before " + BenchmarkNumberFormat.rate(round.sentPerS()) + "/s, longest send "
-                + BenchmarkNumberFormat.ms(round.longestSendNs())
-                + " ms, longest end-to-end " + BenchmarkNumberFormat.ms(round.longestDeliveryNs()) + " ms, "
+        print("sent before " + NumberFormat.rate(round.sentPerS()) + "/s, longest send "
+                + NumberFormat.ms(round.longestSendNs())
+                + " ms, longest end-to-end " + NumberFormat.ms(round.longestDeliveryNs()) + " ms, "
                 + round.result().deliveryCheck().text());
     }
 
@@ -177,7 +177,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     private static String median(List<Double> valuesNs) {
         List<Double> sorted = valuesNs.stream().sorted().toList();
         double sum = sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2);
-        return BenchmarkNumberFormat.ms(sum / 2) + " ms (" + BenchmarkNumberFormat.ms(sorted.get(0)) + " to "
-                + BenchmarkNumberFormat.ms(sorted.get(sorted.size() - 1)) + ")";
+        return NumberFormat.ms(sum / 2) + " ms (" + NumberFormat.ms(sorted.get(0)) + " to "
+                + NumberFormat.ms(sorted.get(sorted.size() - 1)) + ")";
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.report.BenchmarkNumberFormat;
-import io.epona.perf.report.BenchmarkTextTable;
+import io.epona.perf.report.NumberFormat;
+import io.epona.perf.report.TextTable;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
 import java.io.PrintWriter;
@@ -30,10 +30,10 @@ final class FindMaxRateCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkWorkloadOptions workload;
+    private WorkloadOptions workload;
 
     @Option(
             names = "--p99",
@@ -55,8 +55,8 @@ final class FindMaxRateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        BenchmarkTextTable table = new BenchmarkTextTable("rate, /s", "sent, /s", "p50, ms", "p99, ms", "");
-        BenchmarkMaxRateSearch search = new BenchmarkMaxRateSearch(start(), precision);
+        TextTable table = new TextTable("rate, /s", "sent, /s", "p50, ms", "p99, ms", "");
+        MaxRateSearch search = new MaxRateSearch(start(), precision);
         BenchmarkResult best = null;
         try (BenchmarkTarget opened = target.openFor(List.of(workload.toWorkload()))) {
             List<String> arguments = spec.commandLine().getParseResult().originalArgs();
@@ -64,9 +64,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
             while (!search.isDone()) {
                 double rate = search.next();
                 BenchmarkResult result = measurement.run(
-                        workload.toWorkload(rate),
-                        opened.name() + " at " + BenchmarkNumberFormat.rate(rate) + "/s",
-                        List.of());
+                        workload.toWorkload(rate), opened.name() + " at " + NumberFormat.rate(rate) + "/s", List.of());
                 boolean isGood = isWithinBound(result);
                 search.report(isGood);
                 best = isGood ? result : best;
@@ -76,8 +74,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
             }
         }
         out.print(table.text());
-        out.println(
-                "highest rate with p99 <= " + boundMs + " ms: " + BenchmarkNumberFormat.rate(search.highest()) + "/s");
+        out.println("highest rate with p99 <= " + boundMs + " ms: " + NumberFormat.rate(search.highest()) + "/s");
         out.flush();
         if (json != null && best != null) {
             best.writeTo(json);
@@ -100,10 +97,10 @@ final class FindMaxRateCommand implements Callable<Integer> {
 
     private List<String> row(double rate, BenchmarkResult result, boolean isGood) {
         return List.of(
-                BenchmarkNumberFormat.rate(rate),
-                BenchmarkNumberFormat.rate(result.throughput().sentPerS()),
-                BenchmarkNumberFormat.ms(bounded(result).p50Ns()),
-                BenchmarkNumberFormat.ms(bounded(result).p99Ns()),
+                NumberFormat.rate(rate),
+                NumberFormat.rate(result.throughput().sentPerS()),
+                NumberFormat.ms(bounded(result).p50Ns()),
+                NumberFormat.ms(bounded(result).p99Ns()),
                 isGood ? "" : result.mark().isEmpty() ? "TOO SLOW" : result.mark());
     }
 }

@@ -2,10 +2,10 @@ package io.epona.perf.cli;
 
 import io.epona.perf.machine.LiveHeapProbe;
 import io.epona.perf.machine.ProcessResourceUsage;
-import io.epona.perf.provider.BenchmarkBrokerProcess;
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
-import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.BrokerProcess;
+import io.epona.perf.provider.ConnectionSupplier;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -44,7 +44,7 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Option(
             names = "--settle",
@@ -74,7 +74,7 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
     private int groups;
 
     @Mixin
-    private BenchmarkOutputOptions output;
+    private OutputOptions output;
 
     @Override
     public Integer call() throws Exception {
@@ -83,7 +83,7 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
         // The first start only loads the client classes and warms the page cache.
         target.open().close();
         try (BenchmarkTarget opened = target.open()) {
-            BenchmarkBrokerProcess broker = opened.broker()
+            BrokerProcess broker = opened.broker()
                     .orElseThrow(() -> new PerfCommandException(
                             PerfExitCode.USAGE, "footprint requires a broker started by the harness", null));
             provider = opened.describe();
@@ -105,9 +105,8 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
         return PerfExitCode.DONE;
     }
 
-    private double heapPerQueue(BenchmarkTarget opened, long pid)
-            throws JMSException, BenchmarkProviderException, IOException {
-        BenchmarkConnectionSupplier connector = opened.connector(false);
+    private double heapPerQueue(BenchmarkTarget opened, long pid) throws JMSException, ProviderException, IOException {
+        ConnectionSupplier connector = opened.connector(false);
         // Exclude one-time costs, such as class loading and pools, from the measurement.
         use(connector, "perf_first", 1);
         long before = LiveHeapProbe.liveBytes(pid);
@@ -116,9 +115,8 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
     }
 
     /** Includes the heap for the group's one message, whose content is in the journal. */
-    private double heapPerGroup(BenchmarkTarget opened, long pid)
-            throws JMSException, BenchmarkProviderException, IOException {
-        BenchmarkConnectionSupplier connector = opened.connector(false);
+    private double heapPerGroup(BenchmarkTarget opened, long pid) throws JMSException, ProviderException, IOException {
+        ConnectionSupplier connector = opened.connector(false);
         use(connector, "perf_first", 1);
         long before = LiveHeapProbe.liveBytes(pid);
         Connection connection = connector.connect();
@@ -153,7 +151,7 @@ final class FootprintBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    private static void use(BenchmarkConnectionSupplier connector, String prefix, int count) throws JMSException {
+    private static void use(ConnectionSupplier connector, String prefix, int count) throws JMSException {
         Connection connection = connector.connect();
         try {
             connection.start();

@@ -1,10 +1,10 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.machine.BenchmarkMachineDescription;
 import io.epona.perf.machine.HardwareLimitsBenchmark;
-import io.epona.perf.report.BenchmarkNumberFormat;
-import io.epona.perf.report.BenchmarkTextTable;
-import io.epona.perf.result.BenchmarkJsonCodec;
+import io.epona.perf.machine.MachineDescription;
+import io.epona.perf.report.NumberFormat;
+import io.epona.perf.report.TextTable;
+import io.epona.perf.result.JsonCodec;
 import io.epona.perf.result.LatencySummary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ final class HardwareLimitsCommand implements Callable<Integer> {
         }
         HardwareLimitsBenchmark limits = new HardwareLimitsBenchmark(data, Math.round(durationS * MS_PER_S), ratePerS);
         Map<String, Object> found = new LinkedHashMap<>();
-        BenchmarkTextTable table = new BenchmarkTextTable("limit, ms", "count", "p50", "p90", "p99", "p99.9", "max");
+        TextTable table = new TextTable("limit, ms", "count", "p50", "p90", "p99", "p99.9", "max");
         add(table, found, "fdatasync of 1 KiB", limits.sync(KIBI));
         add(table, found, "fdatasync of 64 KiB", limits.sync(64 * KIBI));
         add(table, found, "the same in a new file", limits.syncNew(64 * KIBI));
@@ -76,32 +76,30 @@ final class HardwareLimitsCommand implements Callable<Integer> {
         double bytesPerS = limits.sequentialBytesPerS();
         found.put("sequentialBytesPerS", bytesPerS);
         spec.commandLine().getOut().print(table.text());
-        spec.commandLine()
-                .getOut()
-                .println("sequential write: " + BenchmarkNumberFormat.rate(bytesPerS / MEGA) + " MB/s");
+        spec.commandLine().getOut().println("sequential write: " + NumberFormat.rate(bytesPerS / MEGA) + " MB/s");
         spec.commandLine().getOut().flush();
         if (json != null) {
             Map<String, Object> map = new LinkedHashMap<>();
             map.put("format", "epona-perf-limits/1");
             map.put("ratePerS", ratePerS);
             map.put("limits", found);
-            map.put("machine", BenchmarkMachineDescription.describe(data));
+            map.put("machine", MachineDescription.describe(data));
             Files.createDirectories(json.toAbsolutePath().getParent());
-            Files.writeString(json, BenchmarkJsonCodec.write(map));
+            Files.writeString(json, JsonCodec.write(map));
         }
         return PerfExitCode.DONE;
     }
 
-    private static void add(BenchmarkTextTable table, Map<String, Object> found, String name, Histogram histogram) {
+    private static void add(TextTable table, Map<String, Object> found, String name, Histogram histogram) {
         LatencySummary summary = LatencySummary.of(histogram);
         found.put(name, summary.shortMap());
         table.add(List.of(
                 name,
                 Long.toString(summary.count()),
-                BenchmarkNumberFormat.ms(summary.p50Ns()),
-                BenchmarkNumberFormat.ms(summary.p90Ns()),
-                BenchmarkNumberFormat.ms(summary.p99Ns()),
-                BenchmarkNumberFormat.ms(summary.p999Ns()),
-                BenchmarkNumberFormat.ms(summary.maxNs())));
+                NumberFormat.ms(summary.p50Ns()),
+                NumberFormat.ms(summary.p90Ns()),
+                NumberFormat.ms(summary.p99Ns()),
+                NumberFormat.ms(summary.p999Ns()),
+                NumberFormat.ms(summary.maxNs())));
     }
 }

@@ -3,7 +3,7 @@ package io.epona.perf.cli;
 import io.epona.perf.isolation.IsolationBenchmark;
 import io.epona.perf.isolation.IsolationResult;
 import io.epona.perf.isolation.IsolationRow;
-import io.epona.perf.load.BenchmarkLoadRun;
+import io.epona.perf.load.LoadRun;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.io.PrintWriter;
@@ -34,10 +34,10 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkOutputOptions output;
+    private OutputOptions output;
 
     @Option(
             names = "--rows",
@@ -135,11 +135,11 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
     /** Without this, JIT compilation would raise the first idle p99, and so lower the ratio. */
     private void warmUp(BenchmarkTarget opened) throws Exception {
         if (warmupS >= MIN_S) {
-            BenchmarkWorkloadOptions options = new BenchmarkWorkloadOptions();
+            WorkloadOptions options = new WorkloadOptions();
             new CommandLine(options)
                     .parseArgs("--window", "1", "--warmup", "0", "--duration", Double.toString(warmupS));
             BenchmarkWorkload workload = options.toWorkload();
-            new BenchmarkLoadRun(opened.driver(workload), workload, 1, List.of(), tick -> {}).run();
+            new LoadRun(opened.driver(workload), workload, 1, List.of(), tick -> {}).run();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.provider.BenchmarkPresetRegistry;
-import io.epona.perf.provider.BenchmarkProviderPreset;
+import io.epona.perf.provider.PresetRegistry;
+import io.epona.perf.provider.ProviderPreset;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +23,7 @@ final class ListBenchmarkProvidersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        for (BenchmarkProviderPreset preset : BenchmarkPresetRegistry.all()) {
+        for (ProviderPreset preset : PresetRegistry.all()) {
             String fetched = isFetch ? " [" + preset.jars().size() + " jars]" : "";
             spec.commandLine().getOut().printf("%-20s  %s%s%n", preset.name(), preset.description(), fetched);
         }

@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         subcommands = {
             RunBenchmarkCommand.class,
-            BenchmarkSeriesCommand.class,
-            BenchmarkTableCommand.class,
+            SeriesCommand.class,
+            TableCommand.class,
             CompareBenchmarkResultsCommand.class,
             FindMaxRateCommand.class,
             HardwareLimitsCommand.class,

@@ -1,19 +1,19 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
-import io.epona.perf.load.BenchmarkDestinationPreloader;
-import io.epona.perf.load.BenchmarkLoadRun;
-import io.epona.perf.load.BenchmarkRawMeasurements;
-import io.epona.perf.load.BenchmarkReplayLoad;
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.load.DestinationPreloader;
+import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.RawMeasurements;
+import io.epona.perf.load.ReplayLoad;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.workload.BenchmarkConsumerSettings;
+import io.epona.perf.provider.ConnectionSupplier;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
-import io.epona.perf.workload.BenchmarkDurationSettings;
-import io.epona.perf.workload.BenchmarkMessageSettings;
-import io.epona.perf.workload.BenchmarkProducerSettings;
 import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.ConsumerSettings;
+import io.epona.perf.workload.DurationSettings;
+import io.epona.perf.workload.MessageSettings;
 import io.epona.perf.workload.MessageSizeDistribution;
+import io.epona.perf.workload.ProducerSettings;
 import jakarta.jms.BytesMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,10 +45,10 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkOutputOptions output;
+    private OutputOptions output;
 
     @Option(
             names = "--messages",
@@ -84,9 +84,9 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         try (BenchmarkTarget opened = target.open(Map.of("destinations." + TOPIC + ".retentionMs", "86400000"))) {
             // On a shared socket, the replay would block the live traffic (head-of-line blocking).
-            BenchmarkConnectionSupplier connector = opened.connector("connectionsPerSocket=1");
+            ConnectionSupplier connector = opened.connector("connectionsPerSocket=1");
             byte[] body = new byte[size];
-            BenchmarkDestinationPreloader.fill(
+            DestinationPreloader.fill(
                     connector,
                     session -> session.createTopic(TOPIC),
                     (session, number) -> {
@@ -97,34 +97,35 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
                     messages,
                     0);
             String past = TOPIC + "?from=start";
-            try (BenchmarkReplayLoad replayer = new BenchmarkReplayLoad(connector, past, messages)) {
+            try (ReplayLoad replayer = new ReplayLoad(connector, past, messages)) {
                 figures.put("replayed/s", replayer.stopAfter(Math.round((warmupS + durationS) * MS_PER_S)));
             }
-            BenchmarkRawMeasurements alone = live(connector, 1);
-            BenchmarkRawMeasurements beside;
-            try (BenchmarkReplayLoad replayer = new BenchmarkReplayLoad(connector, past, messages)) {
+            RawMeasurements alone = live(connector, 1);
+            RawMeasurements beside;
+            try (ReplayLoad replayer = new ReplayLoad(connector, past, messages)) {
                 beside = live(connector, 2);
                 figures.put("replayed/s, beside others", replayer.stop());
             }
             add(figures, "send", alone.sends(), beside.sends());
             add(figures, "end to end", alone.deliveries(), beside.deliveries());
             output.report("epona-perf-replay/1", spec, figures, opened.describe(), target.data());
-            return alone.throughput().isMissed() || beside.throughput().isMissed() ? PerfExitCode.MISSED_RATE : PerfExitCode.DONE;
+            return alone.throughput().isMissed() || beside.throughput().isMissed()
+                    ? PerfExitCode.MISSED_RATE
+                    : PerfExitCode.DONE;
         }
     }
 
-    private BenchmarkRawMeasurements live(BenchmarkConnectionSupplier connector, int number) throws Exception {
+    private RawMeasurements live(ConnectionSupplier connector, int number) throws Exception {
         BenchmarkWorkload workload = new BenchmarkWorkload(
-                new BenchmarkProducerSettings(PRODUCERS, rate, 0, 0, true, 0),
-                new BenchmarkConsumerSettings(1, BenchmarkConsumerSettings.Acknowledge.AUTO, 1, true, false),
+                new ProducerSettings(PRODUCERS, rate, 0, 0, true, 0),
+                new ConsumerSettings(1, ConsumerSettings.Acknowledge.AUTO, 1, true, false),
                 new BenchmarkDestinationSettings(false, 1),
-                new BenchmarkMessageSettings(MessageSizeDistribution.parse("1024"), List.of(4), 0),
-                new BenchmarkDurationSettings(
+                new MessageSettings(MessageSizeDistribution.parse("1024"), List.of(4), 0),
+                new DurationSettings(
                         Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
                 false,
                 0);
-        return new BenchmarkLoadRun(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {})
-                .run();
+        return new LoadRun(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {}).run();
     }
 
     private static void add(Map<String, Object> figures, String what, Histogram alone, Histogram beside) {

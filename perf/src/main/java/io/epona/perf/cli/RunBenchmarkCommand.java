@@ -3,8 +3,8 @@ package io.epona.perf.cli;
 import io.epona.perf.load.BenchmarkProgressListener;
 import io.epona.perf.machine.BenchmarkClock;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.report.BenchmarkProgressPrinter;
-import io.epona.perf.report.BenchmarkTextReport;
+import io.epona.perf.report.ProgressPrinter;
+import io.epona.perf.report.TextReport;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.nio.file.Path;
@@ -35,10 +35,10 @@ final class RunBenchmarkCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkWorkloadOptions workload;
+    private WorkloadOptions workload;
 
     @Option(names = "--label", paramLabel = "TEXT", description = "Name of the run (default: the provider).")
     private String label;
@@ -63,12 +63,12 @@ final class RunBenchmarkCommand implements Callable<Integer> {
             file = json == null ? defaultFile(opened.name()) : json;
             List<BenchmarkProgressListener> watchers = isQuiet
                     ? List.of()
-                    : List.of(new BenchmarkProgressPrinter(spec.commandLine().getErr()));
+                    : List.of(new ProgressPrinter(spec.commandLine().getErr()));
             result = new BenchmarkRunner(opened, target.data(), arguments)
                     .runLogged(work, label == null ? opened.name() : label, watchers, file);
         }
         result.writeTo(file);
-        spec.commandLine().getOut().print(BenchmarkTextReport.text(result));
+        spec.commandLine().getOut().print(TextReport.text(result));
         spec.commandLine().getOut().println("result: " + file);
         spec.commandLine().getOut().flush();
         return PerfExitCode.of(result);

@@ -1,10 +1,10 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.BenchmarkDestinationPreloader;
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.load.DestinationPreloader;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ConnectionSupplier;
 import io.epona.perf.provider.FreePortRangeFinder;
-import io.epona.perf.workload.BenchmarkMessageSettings;
+import io.epona.perf.workload.MessageSettings;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
                 + " to find one message by id and ten by an indexed property. Then measures a consumer that"
                 + " selects ten by that property.")
 final class SearchBenchmarkCommand implements Callable<Integer> {
-    private static final String PROPERTY = BenchmarkMessageSettings.CUSTOMER;
+    private static final String PROPERTY = MessageSettings.CUSTOMER;
     private static final int PER_CUSTOMER = 10;
     private static final int CONSUMERS = 5;
     private static final double NS_PER_MS = 1e6;
@@ -49,10 +49,10 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private BenchmarkTargetOptions target;
+    private TargetOptions target;
 
     @Mixin
-    private BenchmarkOutputOptions output;
+    private OutputOptions output;
 
     @Option(
             names = "--messages",
@@ -89,7 +89,7 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
         Map<String, Object> figures = new LinkedHashMap<>();
         try (BenchmarkTarget opened = target.open(
                 Map.of("http.port", Integer.toString(port), "destinations.#.indexedProperties", PROPERTY))) {
-            List<String> ids = BenchmarkDestinationPreloader.fill(
+            List<String> ids = DestinationPreloader.fill(
                     opened.connector(false),
                     session -> session.createQueue("perf_stock"),
                     (session, number) -> {
@@ -122,7 +122,7 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
     }
 
     /** Times consumers, one at a time, that each select the messages of one of the last customers. */
-    private static Histogram consume(BenchmarkConnectionSupplier connector, long customers) throws Exception {
+    private static Histogram consume(ConnectionSupplier connector, long customers) throws Exception {
         Histogram times = new Histogram(3);
         try (Connection connection = connector.connect();
                 Session session = connection.createSession()) {

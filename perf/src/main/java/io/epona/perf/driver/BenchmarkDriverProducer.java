@@ -1,10 +1,10 @@
 package io.epona.perf.driver;
 
-import io.epona.perf.workload.BenchmarkMessagePlan;
+import io.epona.perf.workload.MessagePlan;
 
 /**
  * A driver's producer. It derives a message's destination from its sequence number, by the workload's {@link
- * BenchmarkMessagePlan}. The caller reuses the body's array once a send returns. Used by one thread at a time.
+ * MessagePlan}. The caller reuses the body's array once a send returns. Used by one thread at a time.
  */
 public interface BenchmarkDriverProducer {
     /** Sends the first {@code length} bytes, and blocks until the provider confirms them, except in a transaction. */

@@ -1,7 +1,7 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.load.BenchmarkDestinationPreloader.DestinationSupplier;
-import io.epona.perf.load.BenchmarkSendPacer;
+import io.epona.perf.load.DestinationPreloader.DestinationSupplier;
+import io.epona.perf.load.SendPacer;
 import io.epona.perf.machine.TimedWaitPrecision;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
@@ -54,7 +54,7 @@ final class Bystander {
     void send(BystanderPhase phase, SessionTask afterSend) throws JMSException {
         TimedWaitPrecision.minimise();
         current = phase;
-        BenchmarkSendPacer pacer = BenchmarkSendPacer.openLoop(phase.startNs(), phase::startNs, ratePerS);
+        SendPacer pacer = SendPacer.openLoop(phase.startNs(), phase::startNs, ratePerS);
         for (int index = 0; index < phase.size() && !phase.hasEnded(); index++) {
             BytesMessage message = session.createBytesMessage();
             message.writeLong(phase.startNs());

@@ -1,8 +1,8 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.load.BenchmarkDestinationPreloader;
-import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.load.DestinationPreloader;
 import io.epona.perf.provider.LinkSpeed;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -30,13 +30,13 @@ final class CatchUpDisturbance implements Disturbance {
     }
 
     @Override
-    public Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException {
+    public Bystander prepare(IsolationClients clients) throws JMSException, ProviderException {
         prefix = clients.name("shop");
         subscriber = clients.connect(LINK, "prefetchBytes=300000").createSession();
         subscriber
                 .createSharedDurableConsumer(subscriber.createTopic(prefix + ".#"), prefix)
                 .close();
-        BenchmarkDestinationPreloader.fill(
+        DestinationPreloader.fill(
                 clients::connect,
                 session -> session.createTopic(prefix + ".backlog"),
                 (session, number) -> IsolationClients.message(session, SIZE),

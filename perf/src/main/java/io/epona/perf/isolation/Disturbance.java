@@ -1,6 +1,6 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.util.Map;
@@ -8,7 +8,7 @@ import java.util.Map;
 /** The load of one row, which should not delay the bystander. Used for one run. */
 interface Disturbance {
     /** Connects all clients and fills destinations, without disturbing yet. Returns the bystander. */
-    Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException;
+    Bystander prepare(IsolationClients clients) throws JMSException, ProviderException;
 
     /** Called on the bystander's thread, before the disturbed phase. */
     default void beforeSchedule(Session bystander) throws JMSException {}

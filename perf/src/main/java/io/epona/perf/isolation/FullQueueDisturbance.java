@@ -1,6 +1,6 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -28,7 +28,7 @@ final class FullQueueDisturbance implements Disturbance {
     private long bystanderSends;
 
     @Override
-    public Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException {
+    public Bystander prepare(IsolationClients clients) throws JMSException, ProviderException {
         queue = "perf_full." + clients.name("queue");
         return clients.bystanderOnQueue(clients.connect(), Bystander.RATE_PER_S);
     }

@@ -1,7 +1,7 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ProviderException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,11 +37,11 @@ public final class IsolationBenchmark {
     }
 
     /** Runs a row on new connections and destinations. The broker must have the row's settings. */
-    public IsolationResult run(IsolationRow row) throws BenchmarkProviderException, IOException, InterruptedException {
+    public IsolationResult run(IsolationRow row) throws ProviderException, IOException, InterruptedException {
         return run(row.newDisturbance(durationS));
     }
 
-    IsolationResult run(Disturbance disturbance) throws BenchmarkProviderException, IOException, InterruptedException {
+    IsolationResult run(Disturbance disturbance) throws ProviderException, IOException, InterruptedException {
         IsolationClients clients = new IsolationClients(target, timeoutMs);
         ExecutorService threads = Executors.newCachedThreadPool(IsolationBenchmark::newThread);
         // A single thread, so that a phase cannot use the session while the phase before is stuck in it.

@@ -1,10 +1,10 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
-import io.epona.perf.provider.BenchmarkProviderException;
-import io.epona.perf.provider.BenchmarkProxiedConnections;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ConnectionSupplier;
 import io.epona.perf.provider.LinkSpeed;
+import io.epona.perf.provider.ProviderException;
+import io.epona.perf.provider.ProxiedConnections;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -24,12 +24,12 @@ final class IsolationClients {
 
     private final BenchmarkTarget target;
     private final String options;
-    private final BenchmarkConnectionSupplier direct;
+    private final ConnectionSupplier direct;
     private final String runId = Integer.toHexString(ThreadLocalRandom.current().nextInt());
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
-    private final List<BenchmarkProxiedConnections> links = new CopyOnWriteArrayList<>();
+    private final List<ProxiedConnections> links = new CopyOnWriteArrayList<>();
 
-    IsolationClients(BenchmarkTarget target, long sendTimeoutMs) throws BenchmarkProviderException {
+    IsolationClients(BenchmarkTarget target, long sendTimeoutMs) throws ProviderException {
         this.target = target;
         options = "connectionsPerSocket=1&sendTimeoutMs=" + sendTimeoutMs;
         direct = target.connector(options);
@@ -55,10 +55,10 @@ final class IsolationClients {
     }
 
     /** Returns a started connection over a new slow link. */
-    Connection connect(LinkSpeed speed, String... furtherOptions) throws JMSException, BenchmarkProviderException {
+    Connection connect(LinkSpeed speed, String... furtherOptions) throws JMSException, ProviderException {
         List<String> all = new ArrayList<>(List.of(furtherOptions));
         all.add(options);
-        BenchmarkProxiedConnections link = target.slowConnections(speed, String.join("&", all));
+        ProxiedConnections link = target.slowConnections(speed, String.join("&", all));
         links.add(link);
         return start(link.connect());
     }
@@ -79,15 +79,13 @@ final class IsolationClients {
 
     /** The bytes that clients have received over slow links. */
     long slowLinkBytes() {
-        return links.stream()
-                .mapToLong(BenchmarkProxiedConnections::bytesToClients)
-                .sum();
+        return links.stream().mapToLong(ProxiedConnections::bytesToClients).sum();
     }
 
     /** Closes everything, and abandons a connection whose close fails or is stuck. */
     void close(ExecutorService threads) throws IOException, InterruptedException {
         // A close would otherwise wait behind the rest of a large message.
-        links.forEach(BenchmarkProxiedConnections::removeRateLimit);
+        links.forEach(ProxiedConnections::removeRateLimit);
         List<Callable<Void>> closes = new ArrayList<>();
         for (Connection connection : connections) {
             closes.add(() -> {
@@ -96,7 +94,7 @@ final class IsolationClients {
             });
         }
         threads.invokeAll(closes, CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-        for (BenchmarkProxiedConnections link : links) {
+        for (ProxiedConnections link : links) {
             link.close();
         }
     }

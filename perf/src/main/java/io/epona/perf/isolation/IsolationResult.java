@@ -1,8 +1,8 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.report.BenchmarkNumberFormat;
-import io.epona.perf.report.BenchmarkTextTable;
-import io.epona.perf.result.BenchmarkWarmUpResult;
+import io.epona.perf.report.NumberFormat;
+import io.epona.perf.report.TextTable;
+import io.epona.perf.result.WarmUpResult;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ public final class IsolationResult {
 
     /** Whether CPU steal has disturbed one of the phases. */
     public boolean hasSteal() {
-        return stealShare() > BenchmarkWarmUpResult.TOLERATED_STEAL;
+        return stealShare() > WarmUpResult.TOLERATED_STEAL;
     }
 
     private double stealShare() {
@@ -58,8 +58,8 @@ public final class IsolationResult {
         if (idle == null) {
             return "did not complete: " + problem + "\n";
         }
-        BenchmarkTextTable table = new BenchmarkTextTable(
-                "", "p50, ms", "p99, ms", "max, ms", "completed/s", "failed sends", "incomplete");
+        TextTable table =
+                new TextTable("", "p50, ms", "p99, ms", "max, ms", "completed/s", "failed sends", "incomplete");
         table.add(cells("idle", idle));
         table.add(cells("disturbed", disturbed));
         StringBuilder details = new StringBuilder(table.text());
@@ -70,7 +70,7 @@ public final class IsolationResult {
             }
         }
         return verdict()
-                + (hasSteal() ? ", " + Math.round(100 * stealShare()) + BenchmarkWarmUpResult.STEAL_REMARK_END : "")
+                + (hasSteal() ? ", " + Math.round(100 * stealShare()) + WarmUpResult.STEAL_REMARK_END : "")
                 + "\n" + details.toString().indent(2);
     }
 
@@ -79,7 +79,7 @@ public final class IsolationResult {
             return "did not complete: " + (problem == null ? "the idle phase has incomplete messages" : problem);
         }
         return (disturbed.isComplete() ? "p99 ratio " : "did not complete: p99 ratio at least ")
-                + BenchmarkNumberFormat.ratio(ratio()) + ", target " + TARGET_RATIO
+                + NumberFormat.ratio(ratio()) + ", target " + TARGET_RATIO
                 + (isTargetMet() ? ": met" : ": MISSED");
     }
 
@@ -87,10 +87,10 @@ public final class IsolationResult {
         String bound = phase.isComplete() ? "" : ">=";
         return List.of(
                 name,
-                bound + BenchmarkNumberFormat.ms(phase.latency().p50Ns()),
-                bound + BenchmarkNumberFormat.ms(phase.latency().p99Ns()),
-                bound + BenchmarkNumberFormat.ms(phase.latency().maxNs()),
-                BenchmarkNumberFormat.rate(phase.completedPerS()),
+                bound + NumberFormat.ms(phase.latency().p50Ns()),
+                bound + NumberFormat.ms(phase.latency().p99Ns()),
+                bound + NumberFormat.ms(phase.latency().maxNs()),
+                NumberFormat.rate(phase.completedPerS()),
                 Integer.toString(phase.failedSends()),
                 Integer.toString(phase.incomplete()));
     }

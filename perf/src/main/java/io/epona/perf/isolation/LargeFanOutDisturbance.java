@@ -1,7 +1,7 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.LinkSpeed;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
@@ -23,7 +23,7 @@ final class LargeFanOutDisturbance implements Disturbance {
     private Message large;
 
     @Override
-    public Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException {
+    public Bystander prepare(IsolationClients clients) throws JMSException, ProviderException {
         Session session = clients.connect().createSession();
         Topic topic = session.createTopic(clients.name("large"));
         publisher = session.createProducer(topic);

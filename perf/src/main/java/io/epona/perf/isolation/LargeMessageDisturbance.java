@@ -1,7 +1,7 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.LinkSpeed;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
@@ -24,7 +24,7 @@ final class LargeMessageDisturbance implements Disturbance {
     private Queue queue;
 
     @Override
-    public Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException {
+    public Bystander prepare(IsolationClients clients) throws JMSException, ProviderException {
         Session sender = clients.connect().createSession();
         queue = sender.createQueue(clients.name("large"));
         sender.createProducer(queue).send(IsolationClients.message(sender, SIZE));

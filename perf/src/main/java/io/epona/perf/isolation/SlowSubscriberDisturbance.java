@@ -1,6 +1,6 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.provider.BenchmarkProviderException;
+import io.epona.perf.provider.ProviderException;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -30,7 +30,7 @@ final class SlowSubscriberDisturbance implements Disturbance {
     private boolean isSending;
 
     @Override
-    public Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException {
+    public Bystander prepare(IsolationClients clients) throws JMSException, ProviderException {
         Connection shared = clients.connect();
         session = shared.createSession();
         Topic topic = session.createTopic(clients.name("slow"));

@@ -4,8 +4,8 @@ import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
-import io.epona.perf.workload.BenchmarkMessagePlan;
 import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.MessagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,27 +14,24 @@ import java.util.stream.IntStream;
 final class BenchmarkClients implements AutoCloseable {
     private final BenchmarkDriver driver;
     private final BenchmarkRunContext context;
-    private final BenchmarkErrorCollector errors;
-    private final BenchmarkBodyPool bodies;
-    private final List<BenchmarkSendLedger> ledgers;
-    private final List<BenchmarkReceiveLedger> receipts;
+    private final ErrorCollector errors;
+    private final BodyPool bodies;
+    private final List<SendLedger> ledgers;
+    private final List<ReceiveLedger> receipts;
     private final List<BenchmarkProducer> producers = new ArrayList<>();
     /** Closed in this order. */
     private final List<AutoCloseable> resources = new ArrayList<>();
 
-    BenchmarkClients(BenchmarkDriver driver, BenchmarkRunContext context, BenchmarkErrorCollector errors) {
+    BenchmarkClients(BenchmarkDriver driver, BenchmarkRunContext context, ErrorCollector errors) {
         this.driver = driver;
         this.context = context;
         this.errors = errors;
         BenchmarkWorkload workload = context.workload();
-        bodies = new BenchmarkBodyPool(workload.messageSettings());
+        bodies = new BodyPool(workload.messageSettings());
         int count = workload.producerSettings().producers();
-        ledgers = IntStream.range(0, count)
-                .mapToObj(i -> new BenchmarkSendLedger())
-                .toList();
+        ledgers = IntStream.range(0, count).mapToObj(i -> new SendLedger()).toList();
         receipts = IntStream.range(0, workload.consuming().consumers())
-                .mapToObj(i ->
-                        new BenchmarkReceiveLedger(new BenchmarkMessagePlan(workload), context.selectedPartOf(i), count))
+                .mapToObj(i -> new ReceiveLedger(new MessagePlan(workload), context.selectedPartOf(i), count))
                 .toList();
     }
 
@@ -44,7 +41,7 @@ final class BenchmarkClients implements AutoCloseable {
     }
 
     /** Opens all producers without starting them. */
-    void openProducers(BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter limiter) throws Exception {
+    void openProducers(LatencyRecorder latencies, InFlightLimiter limiter) throws Exception {
         for (int number = 0; number < ledgers.size(); number++) {
             BenchmarkDriverProducer client = driver.openProducer(context, e -> errors.add("connection", e));
             resources.add(0, client::close);
@@ -58,13 +55,13 @@ final class BenchmarkClients implements AutoCloseable {
     }
 
     /** Opens and starts all consumers. */
-    void startConsumers(BenchmarkLatencyRecorder latencies) throws Exception {
+    void startConsumers(LatencyRecorder latencies) throws Exception {
         List<BenchmarkDriverConsumer> consumers = new ArrayList<>();
         for (int number = 0; number < receipts.size(); number++) {
             BenchmarkDriverConsumer consumer = driver.openConsumer(
                     context,
                     number,
-                    new BenchmarkDeliveryRecorder(context.run(), bodies, receipts.get(number), latencies, errors));
+                    new DeliveryRecorder(context.run(), bodies, receipts.get(number), latencies, errors));
             resources.add(0, consumer::close);
             consumers.add(consumer);
         }
@@ -77,20 +74,20 @@ final class BenchmarkClients implements AutoCloseable {
         return producers;
     }
 
-    List<BenchmarkSendLedger> ledgers() {
+    List<SendLedger> ledgers() {
         return ledgers;
     }
 
-    List<BenchmarkReceiveLedger> receipts() {
+    List<ReceiveLedger> receipts() {
         return receipts;
     }
 
     long confirmedCount() {
-        return ledgers.stream().mapToLong(BenchmarkSendLedger::confirmedCount).sum();
+        return ledgers.stream().mapToLong(SendLedger::confirmedCount).sum();
     }
 
     long receivedCount() {
-        return receipts.stream().mapToLong(BenchmarkReceiveLedger::received).sum();
+        return receipts.stream().mapToLong(ReceiveLedger::received).sum();
     }
 
     /** The number of deliveries expected by the end of the run. */

@@ -3,16 +3,16 @@ package io.epona.perf.load;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
 import io.epona.perf.machine.TimedWaitPrecision;
-import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.ProducerSettings;
 
 /** One producer of a load run. Sends until the run ends or it has sent its share of the messages. */
 final class BenchmarkProducer {
 
-    private final BenchmarkSendStrategy sender;
-    private final BenchmarkInFlightLimiter limiter;
+    private final SendStrategy sender;
+    private final InFlightLimiter limiter;
     private final long share;
 
-    private BenchmarkProducer(BenchmarkSendStrategy sender, BenchmarkInFlightLimiter limiter, long share) {
+    private BenchmarkProducer(SendStrategy sender, InFlightLimiter limiter, long share) {
 
         this.sender = sender;
         this.limiter = limiter;
@@ -20,36 +20,38 @@ final class BenchmarkProducer {
     }
 
     /** The recorders that a producer updates and the limiter that it obeys. */
-    record ProducerTracking(
-            BenchmarkSendLedger ledger, BenchmarkLatencyRecorder latencies, BenchmarkInFlightLimiter limiter) {}
+    record ProducerTracking(SendLedger ledger, LatencyRecorder latencies, InFlightLimiter limiter) {}
 
     static BenchmarkProducer of(
             BenchmarkDriverProducer client,
             BenchmarkRunContext context,
-            BenchmarkBodyPool bodies,
+            BodyPool bodies,
             int number,
             ProducerTracking tracking) {
-        BenchmarkProducerSettings producerSettings = context.workload().producerSettings();
-        BenchmarkMessageEmitter outlet = new BenchmarkMessageEmitter(client, context, bodies, number);
-        BenchmarkSendLedger ledger = tracking.ledger();
-        BenchmarkLatencyRecorder latencies = tracking.latencies();
-        BenchmarkSendStrategy sender;
+        ProducerSettings producerSettings = context.workload().producerSettings();
+        MessageEmitter outlet = new MessageEmitter(client, context, bodies, number);
+        SendLedger ledger = tracking.ledger();
+        LatencyRecorder latencies = tracking.latencies();
+        SendStrategy sender;
         if (producerSettings.batch() > 0) {
-            sender = new BenchmarkTransactedSender(client, outlet, ledger, latencies, producerSettings.batch());
+            sender = new TransactedSender(client, outlet, ledger, latencies, producerSettings.batch());
         } else if (producerSettings.window() > 0) {
-            sender = new BenchmarkAsyncSender(outlet, ledger, latencies, producerSettings.window());
+            sender = new AsyncSender(outlet, ledger, latencies, producerSettings.window());
         } else {
-            sender = new BenchmarkBlockingSender(outlet, ledger, latencies);
+            sender = new BlockingSender(outlet, ledger, latencies);
         }
         return new BenchmarkProducer(
-                sender, tracking.limiter(), share(context.workload().durations().messageLimit(), number, producerSettings));
+                sender,
+                tracking.limiter(),
+                share(context.workload().durations().messageLimit(), number, producerSettings));
     }
 
-    private static long share(long messageLimit, int number, BenchmarkProducerSettings producerSettings) {
+    private static long share(long messageLimit, int number, ProducerSettings producerSettings) {
         if (messageLimit == 0) {
             return Integer.MAX_VALUE;
         }
-        return messageLimit / producerSettings.producers() + (number < messageLimit % producerSettings.producers() ? 1 : 0);
+        return messageLimit / producerSettings.producers()
+                + (number < messageLimit % producerSettings.producers() ? 1 : 0);
     }
 
     /**
@@ -57,7 +59,7 @@ final class BenchmarkProducer {
      *
      * @param dropsOverdueSends whether to stop at the end of the run even if sends that were due earlier are left
      */
-    void run(BenchmarkSendPacer pace, BenchmarkTimeline timeline, boolean dropsOverdueSends) throws Exception {
+    void run(SendPacer pace, Timeline timeline, boolean dropsOverdueSends) throws Exception {
         TimedWaitPrecision.minimise();
         for (long sequence = 0; sequence < share; sequence++) {
             limiter.await(sequence);

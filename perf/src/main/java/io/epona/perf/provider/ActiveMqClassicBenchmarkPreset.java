@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** ActiveMQ Classic with KahaDB, which syncs each write as it does by default. */
-final class ActiveMqClassicBenchmarkPreset implements BenchmarkProviderPreset {
+final class ActiveMqClassicBenchmarkPreset implements ProviderPreset {
     static final String VERSION = "6.3.1";
 
     private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(
@@ -31,7 +31,7 @@ final class ActiveMqClassicBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return ARTIFACTS.files();
     }
 
@@ -41,8 +41,8 @@ final class ActiveMqClassicBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.of(jars(), "org.apache.activemq.ActiveMQConnectionFactory", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(jars(), "org.apache.activemq.ActiveMQConnectionFactory", url);
     }
 
     @Override
@@ -51,11 +51,11 @@ final class ActiveMqClassicBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException {
         String uri = "broker:(tcp://127.0.0.1:" + port + "?maximumConnections=1000)?brokerName=perf&persistent=true"
                 + "&useJmx=false&dataDirectory=" + directory.resolve("data");
-        return new BenchmarkBrokerLaunchSpec(
-                BenchmarkBrokerLaunchSpec.peer(JVM, jars(), "classic", uri),
+        return new BrokerLaunchSpec(
+                BrokerLaunchSpec.peer(JVM, jars(), "classic", uri),
                 Map.of("broker", uri, "store", "KahaDB", "jvm", JVM));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** ActiveMQ Artemis with the settings that {@code artemis create} generates, and tuned variants. */
-final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
+final class ArtemisBenchmarkPreset implements ProviderPreset {
     /** Without a confirmation window, the client confirms asynchronous sends before the broker responds. */
     private static final String CONFIRMATION_WINDOW = "confirmationWindowSize=10485760";
 
@@ -88,7 +88,7 @@ final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return new MavenArtifactDownloader(
                         "artemis-" + variant.version,
                         List.of(
@@ -106,8 +106,8 @@ final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.of(
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(
                 jars(), "org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory", url);
     }
 
@@ -123,7 +123,7 @@ final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         long timeoutNs = variant.isImmediate() ? 1_000 : syncNs(directory);
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put("journal-type", variant.journal);
@@ -133,10 +133,10 @@ final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
         settings.put("security-enabled", false);
         settings.put("jvm", JVM);
         if (!isReplicated()) {
-            return new BenchmarkBrokerLaunchSpec(command(directory, "broker", port, timeoutNs, ""), settings);
+            return new BrokerLaunchSpec(command(directory, "broker", port, timeoutNs, ""), settings);
         }
         settings.put("ha-policy", "replication");
-        return new BenchmarkBrokerLaunchSpec(
+        return new BrokerLaunchSpec(
                 command(directory, "primary", port, timeoutNs, replication("primary", port, port + 1)),
                 settings,
                 List.of(command(directory, "backup", port + 1, timeoutNs, replication("backup", port + 1, port))),
@@ -153,10 +153,10 @@ final class ArtemisBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     private List<String> command(Path directory, String name, int port, long timeoutNs, String more)
-            throws BenchmarkProviderException, IOException {
+            throws ProviderException, IOException {
         Path configuration = directory.resolve(name + ".xml");
         Files.writeString(configuration, configuration(directory.resolve(name), port, timeoutNs, more));
-        return BenchmarkBrokerLaunchSpec.peer(JVM, jars(), "artemis", configuration.toString());
+        return BrokerLaunchSpec.peer(JVM, jars(), "artemis", configuration.toString());
     }
 
     /** The additional configuration of a replicated pair. */

@@ -18,19 +18,19 @@ import java.util.stream.Stream;
 public final class BenchmarkTarget implements AutoCloseable {
     private final String name;
 
-    private final BenchmarkProviderPreset preset;
+    private final ProviderPreset preset;
     private final Map<String, Object> description;
-    private final BenchmarkBrokerProcess broker;
+    private final BrokerProcess broker;
     private final Path directory;
-    private BenchmarkConnectionFactorySpec factory;
+    private ConnectionFactorySpec factory;
     private boolean hasEnded;
 
     private BenchmarkTarget(
             String name,
-            BenchmarkConnectionFactorySpec factory,
-            BenchmarkProviderPreset preset,
+            ConnectionFactorySpec factory,
+            ProviderPreset preset,
             Map<String, Object> description,
-            BenchmarkBrokerProcess broker,
+            BrokerProcess broker,
             Path directory) {
         this.name = name;
         this.factory = factory;
@@ -46,14 +46,13 @@ public final class BenchmarkTarget implements AutoCloseable {
      *
      * @param parent the parent of the new directory
      */
-    public static BenchmarkTarget start(BenchmarkProviderPreset preset, Path parent)
-            throws BenchmarkProviderException, IOException {
+    public static BenchmarkTarget start(ProviderPreset preset, Path parent) throws ProviderException, IOException {
         Files.createDirectories(parent);
         Path directory = Files.createTempDirectory(parent.toAbsolutePath(), "perf-" + preset.name() + "-");
-        BenchmarkBrokerProcess broker = null;
+        BrokerProcess broker = null;
         BenchmarkTarget target = null;
         try {
-            broker = BenchmarkBrokerProcess.start(preset, directory);
+            broker = BrokerProcess.start(preset, directory);
             target = new BenchmarkTarget(preset.name(), broker.factory(), preset, broker.describe(), broker, directory);
             Runtime.getRuntime().addShutdownHook(new Thread(target::close, "perf-broker-end"));
             return target;
@@ -68,17 +67,16 @@ public final class BenchmarkTarget implements AutoCloseable {
     }
 
     /** Targets a running broker that matches a preset. */
-    public static BenchmarkTarget connect(BenchmarkProviderPreset preset, BenchmarkConnectionFactorySpec spec) {
+    public static BenchmarkTarget connect(ProviderPreset preset, ConnectionFactorySpec spec) {
         return connect(preset.name(), preset, spec);
     }
 
     /** Targets any running broker. */
-    public static BenchmarkTarget connect(String name, BenchmarkConnectionFactorySpec spec) {
+    public static BenchmarkTarget connect(String name, ConnectionFactorySpec spec) {
         return connect(name, null, spec);
     }
 
-    private static BenchmarkTarget connect(
-            String name, BenchmarkProviderPreset preset, BenchmarkConnectionFactorySpec spec) {
+    private static BenchmarkTarget connect(String name, ProviderPreset preset, ConnectionFactorySpec spec) {
         Map<String, Object> description = new LinkedHashMap<>(spec.describe());
         description.put("preset", name);
         if (preset != null) {
@@ -93,7 +91,7 @@ public final class BenchmarkTarget implements AutoCloseable {
     }
 
     /** Appends {@code name=value} to the URL of all clients that are created from now on. */
-    public void addClientOption(String option) throws BenchmarkProviderException {
+    public void addClientOption(String option) throws ProviderException {
         factory = factory.withOption(option);
         description.put("url", factory.url());
     }
@@ -101,14 +99,15 @@ public final class BenchmarkTarget implements AutoCloseable {
     /**
      * Loads the client, and returns a driver that shares no connection factory with any other.
      *
-     * @throws BenchmarkProviderException as {@link #connector(boolean)}
+     * @throws ProviderException as {@link #connector(boolean)}
      */
-    public BenchmarkDriver driver(BenchmarkWorkload workload) throws BenchmarkProviderException {
+    public BenchmarkDriver driver(BenchmarkWorkload workload) throws ProviderException {
         if (workload.isXa()) {
             return new JmsBenchmarkDriver(connector(true)::connect);
         }
-        Optional<String> option =
-                preset != null && workload.producerSettings().window() > 0 ? preset.asyncSendOption() : Optional.empty();
+        Optional<String> option = preset != null && workload.producerSettings().window() > 0
+                ? preset.asyncSendOption()
+                : Optional.empty();
         return (option.isPresent() ? factory.withOption(option.get()) : factory).createDriver();
     }
 
@@ -121,43 +120,41 @@ public final class BenchmarkTarget implements AutoCloseable {
      * Loads a JMS client.
      *
      * @param isXa whether to create XA connections
-     * @throws BenchmarkProviderException if the client or its factory is not available
+     * @throws ProviderException if the client or its factory is not available
      */
-    public BenchmarkConnectionSupplier connector(boolean isXa) throws BenchmarkProviderException {
+    public ConnectionSupplier connector(boolean isXa) throws ProviderException {
         if (!isXa) {
             return factory.create()::createConnection;
         }
-        BenchmarkConnectionFactorySpec xaFactory =
-                preset == null ? factory : factory.withClass(preset.xaFactoryClass());
+        ConnectionFactorySpec xaFactory = preset == null ? factory : factory.withClass(preset.xaFactoryClass());
         return xaFactory.createXa()::createXAConnection;
     }
 
     /**
      * Loads the client with an additional Epona URL option.
      *
-     * @throws BenchmarkProviderException as {@link #connector(boolean)}
+     * @throws ProviderException as {@link #connector(boolean)}
      */
-    public BenchmarkConnectionSupplier connector(String option) throws BenchmarkProviderException {
+    public ConnectionSupplier connector(String option) throws ProviderException {
         return factory.withOption(option).create()::createConnection;
     }
 
     /**
      * Returns a connector whose connections can be cut.
      *
-     * @throws BenchmarkProviderException if the URL has no host and port
+     * @throws ProviderException if the URL has no host and port
      */
-    public BenchmarkProxiedConnections proxiedConnections() throws BenchmarkProviderException {
-        return new BenchmarkProxiedConnections(factory, LinkSpeed.UNLIMITED);
+    public ProxiedConnections proxiedConnections() throws ProviderException {
+        return new ProxiedConnections(factory, LinkSpeed.UNLIMITED);
     }
 
     /**
      * Returns a connector whose connections each have a slow link, and additional Epona URL options.
      *
-     * @throws BenchmarkProviderException if the URL has no host and port
+     * @throws ProviderException if the URL has no host and port
      */
-    public BenchmarkProxiedConnections slowConnections(LinkSpeed speed, String options)
-            throws BenchmarkProviderException {
-        return new BenchmarkProxiedConnections(factory.withOption(options), speed);
+    public ProxiedConnections slowConnections(LinkSpeed speed, String options) throws ProviderException {
+        return new ProxiedConnections(factory.withOption(options), speed);
     }
 
     /** Describes the target for the result file. */
@@ -166,7 +163,7 @@ public final class BenchmarkTarget implements AutoCloseable {
     }
 
     /** The broker process, if the harness started it. */
-    public Optional<BenchmarkBrokerProcess> broker() {
+    public Optional<BrokerProcess> broker() {
         return Optional.ofNullable(broker);
     }
 

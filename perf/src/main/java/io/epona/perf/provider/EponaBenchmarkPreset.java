@@ -1,6 +1,6 @@
 package io.epona.perf.provider;
 
-import io.epona.perf.machine.BenchmarkMachineDescription;
+import io.epona.perf.machine.MachineDescription;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Epona as {@code epona run} starts it. */
-final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
+final class EponaBenchmarkPreset implements ProviderPreset {
     /** Set by the launcher: Epona's class path, {@code directory/*} for all jars of a directory. */
     private static final String JARS = "epona.perf.jars";
 
@@ -73,7 +73,7 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         String set = checkout == null ? System.getProperty(JARS) : classPath(checkout.resolve(SERVER));
         List<Path> jars = new ArrayList<>();
         try {
@@ -85,21 +85,21 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
                 }
             }
         } catch (IOException e) {
-            throw new BenchmarkProviderException("Epona's jars not readable: " + JARS + "=" + set + " problem=" + e, e);
+            throw new ProviderException("Epona's jars not readable: " + JARS + "=" + set + " problem=" + e, e);
         }
         return jars;
     }
 
     /** The server's class path in the build output of the checkout that contains this class. */
-    private static String builtBeside() throws BenchmarkProviderException {
-        for (Path up = BenchmarkMachineDescription.codeLocation(); up != null; up = up.getParent()) {
+    private static String builtBeside() throws ProviderException {
+        for (Path up = MachineDescription.codeLocation(); up != null; up = up.getParent()) {
             Path server = up.resolve(SERVER);
             if (Files.isDirectory(server.resolve("lib"))) {
                 return classPath(server);
             }
         }
-        throw new BenchmarkProviderException("Epona's jars not found; build Epona or specify them with -D" + JARS
-                + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + BenchmarkMachineDescription.codeLocation());
+        throw new ProviderException("Epona's jars not found; build Epona or specify them with -D" + JARS
+                + "=jar:directory/*: lookedFor=" + SERVER + "/lib above=" + MachineDescription.codeLocation());
     }
 
     private static String classPath(Path server) {
@@ -107,10 +107,10 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public EponaBenchmarkPreset withCheckout(Path other) throws BenchmarkProviderException {
+    public EponaBenchmarkPreset withCheckout(Path other) throws ProviderException {
         if (!Files.isDirectory(other.resolve(SERVER).resolve("lib"))) {
-            throw new BenchmarkProviderException("not a built checkout of Epona; run its ./epona once: checkout="
-                    + other + " lookedFor=" + SERVER + "/lib");
+            throw new ProviderException("not a built checkout of Epona; run its ./epona once: checkout=" + other
+                    + " lookedFor=" + SERVER + "/lib");
         }
         return new EponaBenchmarkPreset(name, settings, other.toAbsolutePath().normalize(), jvmOptions);
     }
@@ -128,8 +128,8 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.of(jars(), "io.epona.jms.EponaConnectionFactory", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(jars(), "io.epona.jms.EponaConnectionFactory", url);
     }
 
     @Override
@@ -146,21 +146,21 @@ final class EponaBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
-        return new BenchmarkBrokerLaunchSpec(command(List.of(), directory.resolve("data"), port), settings());
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
+        return new BrokerLaunchSpec(command(List.of(), directory.resolve("data"), port), settings());
     }
 
     /** Returns the command line that starts a broker. The caller may append options. */
-    List<String> command(List<String> flags, Path data, int port) throws BenchmarkProviderException, IOException {
+    List<String> command(List<String> flags, Path data, int port) throws ProviderException, IOException {
         List<String> options = new ArrayList<>(List.of(options()));
         options.addAll(jvmOptions);
         options.addAll(flags);
-        List<String> command = BenchmarkBrokerLaunchSpec.java(options, jars());
+        List<String> command = BrokerLaunchSpec.java(options, jars());
         command.addAll(List.of("io.epona.server.cli.EponaCli", "run", "--until-stdin-ends"));
         command.addAll(List.of("--port", Integer.toString(port), "--data", data.toString()));
         if (!settings.isEmpty()) {
             Path file = data.resolveSibling("settings");
-            BenchmarkBrokerLaunchSpec.writeSettings(file, settings);
+            BrokerLaunchSpec.writeSettings(file, settings);
             command.addAll(List.of("--config", file.toString()));
         }
         return command;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A three-node Epona cluster on this machine. */
-final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
+final class EponaClusterBenchmarkPreset implements ProviderPreset {
     private static final int NODES = 3;
     /** Consecutive ports that each node uses for cluster traffic. */
     private static final int MEMBER_PORTS = 5;
@@ -24,7 +24,7 @@ final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkProviderPreset with(Map<String, String> settings) {
+    public ProviderPreset with(Map<String, String> settings) {
         return new EponaClusterBenchmarkPreset(single.with(settings));
     }
 
@@ -44,7 +44,7 @@ final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return single.jars();
     }
 
@@ -60,11 +60,11 @@ final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
 
     /** One address per node, with ports {@code distance} apart. */
     private static String hosts(int port, int distance) {
-        return BenchmarkBrokerLaunchSpec.addresses(NODES, port, distance);
+        return BrokerLaunchSpec.addresses(NODES, port, distance);
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
         return single.factory(url);
     }
 
@@ -74,7 +74,7 @@ final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         List<List<String>> commands = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
             List<String> command = single.command(FLAGS, directory.resolve("node" + node), port + node);
@@ -82,6 +82,6 @@ final class EponaClusterBenchmarkPreset implements BenchmarkProviderPreset {
                     "--cluster-node", Integer.toString(node), "--cluster-members", hosts(port + NODES, MEMBER_PORTS)));
             commands.add(command);
         }
-        return new BenchmarkBrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, NODES), "");
+        return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, NODES), "");
     }
 }

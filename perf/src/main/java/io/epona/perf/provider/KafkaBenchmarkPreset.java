@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param nodes 1 or 3
  * @param isSynced whether each append is fsynced, which is not Kafka's default
  */
-record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements BenchmarkProviderPreset {
+record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements ProviderPreset {
     private static final String VERSION = "4.4.0";
     private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(
             "kafka-" + VERSION, List.of("org.apache.kafka:kafka_2.13:" + VERSION, "org.slf4j:slf4j-simple:1.7.36"));
@@ -56,7 +56,7 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements BenchmarkPro
 
     @Override
     public String url(int port) {
-        return "kafka://" + BenchmarkBrokerLaunchSpec.addresses(nodes, port, 1);
+        return "kafka://" + BrokerLaunchSpec.addresses(nodes, port, 1);
     }
 
     @Override
@@ -65,17 +65,17 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements BenchmarkPro
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return ARTIFACTS.files();
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.ofDriver(jars(), "io.epona.perf.driver.kafka.KafkaBenchmarkDriver", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.ofDriver(jars(), "io.epona.perf.driver.kafka.KafkaBenchmarkDriver", url);
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         Map<String, Object> settings = settings();
         List<List<String>> commands = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
@@ -83,11 +83,11 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements BenchmarkPro
             all.putAll(topology(node, port));
             all.put("log.dirs", directory.resolve("node" + node));
             Path file = directory.resolve("node" + node + ".properties");
-            BenchmarkBrokerLaunchSpec.writeSettings(file, all);
-            commands.add(BenchmarkBrokerLaunchSpec.peer(JVM, jars(), "kafka", file.toString(), CLUSTER_ID));
+            BrokerLaunchSpec.writeSettings(file, all);
+            commands.add(BrokerLaunchSpec.peer(JVM, jars(), "kafka", file.toString(), CLUSTER_ID));
         }
         settings.put("jvm", JVM);
-        return new BenchmarkBrokerLaunchSpec(commands.get(0), settings, commands.subList(1, nodes), "");
+        return new BrokerLaunchSpec(commands.get(0), settings, commands.subList(1, nodes), "");
     }
 
     private Map<String, Object> settings() {

@@ -24,7 +24,7 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
     private static final long FETCH_LIMIT_MINUTES = 10;
 
     /** Returns the files, downloading them if necessary. */
-    List<Path> files() throws BenchmarkProviderException {
+    List<Path> files() throws ProviderException {
         Path directory = cache().resolve(name);
         Path files = directory.resolve("lib");
         Path complete = directory.resolve("complete");
@@ -35,12 +35,12 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
             }
             return list(files);
         } catch (IOException e) {
-            throw new BenchmarkProviderException("jars not available: directory=" + directory + " problem=" + e, e);
+            throw new ProviderException("jars not available: directory=" + directory + " problem=" + e, e);
         }
     }
 
     /** Returns the directory with the contents of the only file, a zip archive, unpacking it if necessary. */
-    Path unpacked() throws BenchmarkProviderException {
+    Path unpacked() throws ProviderException {
         Path archive = files().get(0);
         Path target = cache().resolve(name).resolve("unpacked");
         Path complete = cache().resolve(name).resolve("complete-unpacked");
@@ -51,7 +51,7 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
             }
             return target;
         } catch (IOException e) {
-            throw new BenchmarkProviderException("archive not readable: file=" + archive + " problem=" + e, e);
+            throw new ProviderException("archive not readable: file=" + archive + " problem=" + e, e);
         }
     }
 
@@ -67,7 +67,7 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
         return set == null ? Path.of(System.getProperty("user.home"), ".cache", "epona-perf") : Path.of(set);
     }
 
-    private void fetch(Path directory, Path files) throws IOException, BenchmarkProviderException {
+    private void fetch(Path directory, Path files) throws IOException, ProviderException {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("pom.xml"), pom());
         Path log = directory.resolve("fetch.log");
@@ -85,13 +85,12 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
         try {
             if (!process.waitFor(FETCH_LIMIT_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
                 process.destroy();
-                throw new BenchmarkProviderException(
-                        "Maven could not fetch the jars: provider=" + name + " log=" + log);
+                throw new ProviderException("Maven could not fetch the jars: provider=" + name + " log=" + log);
             }
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();
-            throw new BenchmarkProviderException("interrupted while Maven fetched the jars: provider=" + name, e);
+            throw new ProviderException("interrupted while Maven fetched the jars: provider=" + name, e);
         }
     }
 

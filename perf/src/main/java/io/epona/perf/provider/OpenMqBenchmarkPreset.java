@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Eclipse Open MQ with its file store and with fsync enabled, which is not its default. */
-final class OpenMqBenchmarkPreset implements BenchmarkProviderPreset {
+final class OpenMqBenchmarkPreset implements ProviderPreset {
     /** The last version that runs on JDK 17. */
     static final String VERSION = "6.5.1";
 
@@ -34,12 +34,12 @@ final class OpenMqBenchmarkPreset implements BenchmarkProviderPreset {
         return "Eclipse Open MQ " + VERSION + ": file store with sync.enabled, destinations without limits";
     }
 
-    private static Path home() throws BenchmarkProviderException {
+    private static Path home() throws ProviderException {
         return ARTIFACTS.unpacked().resolve("mq");
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         Path lib = home().resolve("lib");
         List<Path> jars = new ArrayList<>();
         for (String jar : List.of("imq.jar", "imqbroker.jar", "imqutil.jar", "jms.jar")) {
@@ -54,8 +54,8 @@ final class OpenMqBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return new BenchmarkConnectionFactorySpec(
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return new ConnectionFactorySpec(
                 jars(), "com.sun.messaging.ConnectionFactory", null, Map.of("imqAddressList", url), null);
     }
 
@@ -65,7 +65,7 @@ final class OpenMqBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         Path home = home();
         Path var = directory.resolve("var");
         Files.createDirectories(var.resolve("instances"));
@@ -77,8 +77,8 @@ final class OpenMqBenchmarkPreset implements BenchmarkProviderPreset {
         List<String> arguments = new ArrayList<>(List.of("main", "com.sun.messaging.jmq.jmsserver.Broker"));
         arguments.addAll(List.of("-name", "perf", "-port", Integer.toString(port), "-silent"));
         SETTINGS.forEach(setting -> arguments.add("-D" + setting));
-        return new BenchmarkBrokerLaunchSpec(
-                BenchmarkBrokerLaunchSpec.peer(options, jars(), arguments.toArray(String[]::new)),
+        return new BrokerLaunchSpec(
+                BrokerLaunchSpec.peer(options, jars(), arguments.toArray(String[]::new)),
                 Map.of("settings", SETTINGS, "jvm", JVM));
     }
 }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** RabbitMQ through its JMS client. The broker is not a Java program and must be started manually. */
-final class RabbitMqBenchmarkPreset implements BenchmarkProviderPreset {
+final class RabbitMqBenchmarkPreset implements ProviderPreset {
     static final String VERSION = "3.5.0";
 
     private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(
@@ -30,7 +30,7 @@ final class RabbitMqBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return ARTIFACTS.files();
     }
 
@@ -40,8 +40,8 @@ final class RabbitMqBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.of(jars(), "com.rabbitmq.jms.admin.RMQConnectionFactory", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.of(jars(), "com.rabbitmq.jms.admin.RMQConnectionFactory", url);
     }
 
     @Override
@@ -50,9 +50,8 @@ final class RabbitMqBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException {
-        throw new BenchmarkProviderException(
-                "the harness cannot start this broker; pass the URL of a running one: provider=" + name() + " url="
-                        + url(0));
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException {
+        throw new ProviderException("the harness cannot start this broker; pass the URL of a running one: provider="
+                + name() + " url=" + url(0));
     }
 }

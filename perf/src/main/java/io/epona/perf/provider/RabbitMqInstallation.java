@@ -19,9 +19,9 @@ record RabbitMqInstallation(Path server, String searchPath) {
 
     /**
      * @param given a {@code rabbitmq-server}, or null to search the {@code PATH} and {@code /usr/sbin}
-     * @throws BenchmarkProviderException if there is none
+     * @throws ProviderException if there is none
      */
-    static RabbitMqInstallation find(Path given) throws BenchmarkProviderException {
+    static RabbitMqInstallation find(Path given) throws ProviderException {
         String path = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
         Stream<Path> candidates = given != null
                 ? Stream.of(given)
@@ -29,7 +29,7 @@ record RabbitMqInstallation(Path server, String searchPath) {
         Path found = candidates
                 .filter(RabbitMqInstallation::isProgram)
                 .findFirst()
-                .orElseThrow(() -> new BenchmarkProviderException("RabbitMQ not found; install the package " + PROGRAM
+                .orElseThrow(() -> new ProviderException("RabbitMQ not found; install the package " + PROGRAM
                         + " of Debian or conda-forge, and put it on the PATH or pass --rabbitmq FILE: lookedFor="
                         + (given == null ? PROGRAM : given)))
                 .toAbsolutePath();

@@ -17,7 +17,7 @@ import java.util.UUID;
  * @param nodes 1 or 3
  * @param program the {@code rabbitmq-server} to start, or null to search for one
  */
-record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements BenchmarkProviderPreset {
+record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements ProviderPreset {
     private static final String CLIENT_VERSION = "5.38.0";
     private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(
             "rabbitmq-client-" + CLIENT_VERSION,
@@ -44,7 +44,7 @@ record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements Benchma
     }
 
     @Override
-    public BenchmarkProviderPreset withRabbitMq(Path other) {
+    public ProviderPreset withRabbitMq(Path other) {
         return new RabbitMqQuorumBenchmarkPreset(nodes, other);
     }
 
@@ -56,7 +56,7 @@ record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements Benchma
 
     @Override
     public String url(int port) {
-        return "rabbitmq://" + BenchmarkBrokerLaunchSpec.addresses(nodes, port, 1);
+        return "rabbitmq://" + BrokerLaunchSpec.addresses(nodes, port, 1);
     }
 
     @Override
@@ -65,18 +65,17 @@ record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements Benchma
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return ARTIFACTS.files();
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.ofDriver(
-                jars(), "io.epona.perf.driver.rabbitmq.RabbitMqBenchmarkDriver", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.ofDriver(jars(), "io.epona.perf.driver.rabbitmq.RabbitMqBenchmarkDriver", url);
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         RabbitMqInstallation installed = RabbitMqInstallation.find(program);
         Path cookie = Files.createFile(
                 directory.resolve(".erlang.cookie"),
@@ -98,16 +97,16 @@ record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements Benchma
             List<String> command = new ArrayList<>(environment);
             command.addAll(configureNode(directory, node, port));
             command.addAll(List.of(installed.server().toString(), "-noinput"));
-            commands.add(BenchmarkBrokerLaunchSpec.endingWithStandardInput(command));
+            commands.add(BrokerLaunchSpec.endingWithStandardInput(command));
         }
         List<String> portMapper = new ArrayList<>(environment);
         portMapper.add("epmd");
-        return new BenchmarkBrokerLaunchSpec(
+        return new BrokerLaunchSpec(
                 commands.get(0),
                 Map.of("version", installed.version(), "x-queue-type", "quorum"),
                 commands.subList(1, nodes),
                 "",
-                List.of(BenchmarkBrokerLaunchSpec.endingWithStandardInput(portMapper)));
+                List.of(BrokerLaunchSpec.endingWithStandardInput(portMapper)));
     }
 
     /** Writes a node's configuration file, and returns its environment variables. */
@@ -122,7 +121,7 @@ record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements Benchma
                 settings.put("cluster_formation.classic_config.nodes." + (each + 1), nodeName(each));
             }
         }
-        BenchmarkBrokerLaunchSpec.writeSettings(home.resolve("rabbitmq.conf"), settings);
+        BrokerLaunchSpec.writeSettings(home.resolve("rabbitmq.conf"), settings);
         return List.of(
                 "RABBITMQ_NODENAME=" + nodeName(node),
                 "RABBITMQ_DIST_PORT=" + (port + nodes + node),

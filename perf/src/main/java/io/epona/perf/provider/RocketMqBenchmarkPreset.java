@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** One RocketMQ broker with synchronous flush, and its name server. */
-final class RocketMqBenchmarkPreset implements BenchmarkProviderPreset {
+final class RocketMqBenchmarkPreset implements ProviderPreset {
     private static final String VERSION = "5.5.0";
     private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(
             "rocketmq-" + VERSION,
@@ -55,20 +55,19 @@ final class RocketMqBenchmarkPreset implements BenchmarkProviderPreset {
     }
 
     @Override
-    public List<Path> jars() throws BenchmarkProviderException {
+    public List<Path> jars() throws ProviderException {
         return ARTIFACTS.files();
     }
 
     @Override
-    public BenchmarkConnectionFactorySpec factory(String url) throws BenchmarkProviderException {
-        return BenchmarkConnectionFactorySpec.ofDriver(
-                jars(), "io.epona.perf.driver.rocketmq.RocketMqBenchmarkDriver", url);
+    public ConnectionFactorySpec factory(String url) throws ProviderException {
+        return ConnectionFactorySpec.ofDriver(jars(), "io.epona.perf.driver.rocketmq.RocketMqBenchmarkDriver", url);
     }
 
     @Override
-    public BenchmarkBrokerLaunchSpec launch(Path directory, int port) throws BenchmarkProviderException, IOException {
+    public BrokerLaunchSpec launch(Path directory, int port) throws ProviderException, IOException {
         Path nameServer = directory.resolve("namesrv.properties");
-        BenchmarkBrokerLaunchSpec.writeSettings(nameServer, Map.of("bindAddress", "127.0.0.1", "listenPort", port));
+        BrokerLaunchSpec.writeSettings(nameServer, Map.of("bindAddress", "127.0.0.1", "listenPort", port));
         Map<String, Object> settings = settings();
         Map<String, Object> all = new LinkedHashMap<>(settings);
         List.of("bindAddress", "brokerIP1", "brokerIP2").forEach(key -> all.put(key, "127.0.0.1"));
@@ -76,15 +75,14 @@ final class RocketMqBenchmarkPreset implements BenchmarkProviderPreset {
         all.put("listenPort", port + BROKER_PORT_OFFSET);
         all.put("namesrvAddr", "127.0.0.1:" + port);
         Path broker = directory.resolve("broker.properties");
-        BenchmarkBrokerLaunchSpec.writeSettings(broker, all);
+        BrokerLaunchSpec.writeSettings(broker, all);
         List<String> options = new ArrayList<>(JVM);
         // All of its files are below the home directory, except the native libraries that it unpacks.
         List.of("user.home", "rocketmq.home.dir", "java.io.tmpdir")
                 .forEach(key -> options.add("-D" + key + "=" + directory));
         settings.put("jvm", JVM);
-        return new BenchmarkBrokerLaunchSpec(
-                BenchmarkBrokerLaunchSpec.peer(options, jars(), "rocketmq", nameServer.toString(), broker.toString()),
-                settings);
+        return new BrokerLaunchSpec(
+                BrokerLaunchSpec.peer(options, jars(), "rocketmq", nameServer.toString(), broker.toString()), settings);
     }
 
     private static Map<String, Object> settings() {

@@ -53,7 +53,7 @@ final class LatencyPercentilePlot {
         for (int decade = lowDecade; decade <= highDecade; decade++) {
             double y = y(Math.pow(10, decade));
             svg.line(LEFT, y, WIDTH - RIGHT, y, GREY)
-                    .label(LEFT - 6, y + 4, "end", BenchmarkNumberFormat.ms(Math.pow(10, decade)));
+                    .label(LEFT - 6, y + 4, "end", NumberFormat.ms(Math.pow(10, decade)));
         }
         svg.label(LEFT, TOP - 6, "end", "ms");
         for (int i = 0; i < histograms.size(); i++) {

@@ -13,7 +13,7 @@ final class RateBarChart {
 
     private RateBarChart() {}
 
-    static String svg(List<BenchmarkResult> results, BenchmarkMetric metric) {
+    static String svg(List<BenchmarkResult> results, Metric metric) {
         double most = results.stream().mapToDouble(metric.value()).max().orElse(1);
         SvgBuilder svg = new SvgBuilder(WIDTH, GAP + results.size() * (BAR + GAP));
         for (int i = 0; i < results.size(); i++) {

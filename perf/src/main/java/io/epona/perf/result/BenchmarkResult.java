@@ -32,13 +32,13 @@ public record BenchmarkResult(
         Map<String, Object> provider,
         Map<String, Object> workload,
         Map<String, Object> machine,
-        BenchmarkThroughput throughput,
+        Throughput throughput,
         LatencySummary sends,
         LatencySummary deliveries,
-        BenchmarkDeliveryCheckResult deliveryCheck,
+        DeliveryCheckResult deliveryCheck,
         Map<String, Object> broker,
-        BenchmarkWarmUpResult warmUp,
-        BenchmarkCpuCost cpu,
+        WarmUpResult warmUp,
+        CpuCost cpu,
         LatencySummary quietDeliveries) {
     private static final String FORMAT = "epona-perf-run/1";
 
@@ -85,7 +85,7 @@ public record BenchmarkResult(
     }
 
     /** @throws IllegalArgumentException if the object is not a result of this harness */
-    public static BenchmarkResult of(BenchmarkJsonFieldReader fields) {
+    public static BenchmarkResult of(JsonFieldReader fields) {
         if (!FORMAT.equals(fields.text("format"))) {
             throw new IllegalArgumentException(
                     "not a result of this harness: format=" + fields.text("format") + " expected=" + FORMAT);
@@ -97,18 +97,14 @@ public record BenchmarkResult(
                 fields.object("provider").map(),
                 fields.object("workload").map(),
                 fields.object("machine").map(),
-                BenchmarkThroughput.of(fields.object("rates")),
+                Throughput.of(fields.object("rates")),
                 LatencySummary.of(fields.object("sendLatency")),
                 LatencySummary.of(fields.object("endToEndLatency")),
-                BenchmarkDeliveryCheckResult.of(fields.object("verification")),
+                DeliveryCheckResult.of(fields.object("verification")),
                 fields.object("broker").map(),
                 // Files of earlier versions lack these fields.
-                fields.has("warmUp")
-                        ? BenchmarkWarmUpResult.of(fields.object("warmUp"))
-                        : new BenchmarkWarmUpResult(0, false, 0),
-                fields.has("cpuPerMessage")
-                        ? BenchmarkCpuCost.of(fields.object("cpuPerMessage"))
-                        : new BenchmarkCpuCost(0, 0),
+                fields.has("warmUp") ? WarmUpResult.of(fields.object("warmUp")) : new WarmUpResult(0, false, 0),
+                fields.has("cpuPerMessage") ? CpuCost.of(fields.object("cpuPerMessage")) : new CpuCost(0, 0),
                 fields.has("quietQueueLatency")
                         ? LatencySummary.of(fields.object("quietQueueLatency"))
                         : LatencySummary.empty());
@@ -116,12 +112,12 @@ public record BenchmarkResult(
 
     /** Reads a file that {@link #writeTo} wrote. */
     public static BenchmarkResult read(Path file) throws IOException {
-        return of(new BenchmarkJsonFieldReader(file.toString(), BenchmarkJsonCodec.readFile(file)));
+        return of(new JsonFieldReader(file.toString(), JsonCodec.readFile(file)));
     }
 
     /** Writes the result file, creating its parent directories. */
     public void writeTo(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
-        Files.writeString(file, BenchmarkJsonCodec.write(toMap()));
+        Files.writeString(file, JsonCodec.write(toMap()));
     }
 }

@@ -76,7 +76,7 @@ public record LatencySummary(
         return map;
     }
 
-    static LatencySummary of(BenchmarkJsonFieldReader fields) {
+    static LatencySummary of(JsonFieldReader fields) {
         return new LatencySummary(
                 fields.count("count"),
                 fields.count("meanNs"),

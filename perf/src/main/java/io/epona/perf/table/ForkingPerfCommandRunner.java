@@ -29,7 +29,7 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
     }
 
     @Override
-    public BenchmarkRunFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
+    public RunFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
             throws IOException, InterruptedException {
         Files.deleteIfExists(json);
         File log = new File(json.toString().replaceFirst("\\.json$", "") + ".log");
@@ -38,7 +38,7 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(arguments);
-        if (!arguments.get(0).equals(BenchmarkSeriesRun.COMMAND)) {
+        if (!arguments.get(0).equals(SeriesRun.COMMAND)) {
             command.addAll(List.of("--json", json.toString()));
         }
         Process process = new ProcessBuilder(command)
@@ -49,13 +49,13 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
         try {
             onStarted.accept(process.toHandle());
             if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-                return BenchmarkRunFigures.failed("TIMED OUT");
+                return RunFigures.failed("TIMED OUT");
             }
         } finally {
             process.destroy();
             running.remove(process);
         }
-        return BenchmarkRunFigures.read(arguments.get(0), json, "FAILED: " + lastLine(log));
+        return RunFigures.read(arguments.get(0), json, "FAILED: " + lastLine(log));
     }
 
     private static String lastLine(File log) throws IOException {

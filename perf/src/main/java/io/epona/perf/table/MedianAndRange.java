@@ -1,6 +1,6 @@
 package io.epona.perf.table;
 
-import io.epona.perf.report.BenchmarkNumberFormat;
+import io.epona.perf.report.NumberFormat;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
@@ -14,7 +14,7 @@ import java.util.stream.DoubleStream;
  */
 record MedianAndRange(double median, double min, double max, int count) {
     /** The spread of a figure over the samples that have it. */
-    static MedianAndRange of(List<BenchmarkRunFigures> samples, String figure) {
+    static MedianAndRange of(List<RunFigures> samples, String figure) {
         return of(samples.stream()
                 .filter(figures -> figures.figures().containsKey(figure))
                 .mapToDouble(figures -> figures.figures().get(figure)));
@@ -41,9 +41,9 @@ record MedianAndRange(double median, double min, double max, int count) {
             return "-";
         }
         boolean isRate = isRate(figure);
-        String middle = isRate ? BenchmarkNumberFormat.rate(median) : BenchmarkNumberFormat.significant(median);
-        String low = isRate ? BenchmarkNumberFormat.rate(min) : BenchmarkNumberFormat.significant(min);
-        String high = isRate ? BenchmarkNumberFormat.rate(max) : BenchmarkNumberFormat.significant(max);
+        String middle = isRate ? NumberFormat.rate(median) : NumberFormat.significant(median);
+        String low = isRate ? NumberFormat.rate(min) : NumberFormat.significant(min);
+        String high = isRate ? NumberFormat.rate(max) : NumberFormat.significant(max);
         return count == 1 ? middle : middle + " (" + low + " to " + high + ")";
     }
 }

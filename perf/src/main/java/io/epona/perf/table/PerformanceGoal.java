@@ -1,6 +1,6 @@
 package io.epona.perf.table;
 
-import io.epona.perf.report.BenchmarkNumberFormat;
+import io.epona.perf.report.NumberFormat;
 import java.util.Locale;
 
 /**
@@ -74,6 +74,6 @@ record PerformanceGoal(String figure, Kind kind, double bound) {
     }
 
     String text(double measure) {
-        return BenchmarkNumberFormat.ratio(measure) + (kind == Kind.AT_MOST ? "" : " x");
+        return NumberFormat.ratio(measure) + (kind == Kind.AT_MOST ? "" : " x");
     }
 }

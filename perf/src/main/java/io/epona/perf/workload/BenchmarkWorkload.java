@@ -17,11 +17,11 @@ import java.util.Map;
  * @param probeRatePerS messages per second through a quiet queue beside this load; 0: no quiet queue
  */
 public record BenchmarkWorkload(
-        BenchmarkProducerSettings producerSettings,
-        BenchmarkConsumerSettings consuming,
+        ProducerSettings producerSettings,
+        ConsumerSettings consuming,
         BenchmarkDestinationSettings destinations,
-        BenchmarkMessageSettings messageSettings,
-        BenchmarkDurationSettings durations,
+        MessageSettings messageSettings,
+        DurationSettings durations,
         boolean isXa,
         int cutIntervalS,
         double probeRatePerS) {
@@ -45,15 +45,15 @@ public record BenchmarkWorkload(
         }
         if (isXa
                 && (producerSettings.batch() == 0
-                        || consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.TRANSACTED)) {
-            throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch=" + producerSettings.batch()
-                    + " ack=" + consuming.acknowledge());
+                        || consuming.acknowledge() != ConsumerSettings.Acknowledge.TRANSACTED)) {
+            throw new IllegalArgumentException("XA needs transactions on both sides: xa=true batch="
+                    + producerSettings.batch() + " ack=" + consuming.acknowledge());
         }
         OptionRangeCheck.require("cut-every", cutIntervalS, 0, MAX_CUT_INTERVAL_S);
         if (cutIntervalS > 0
                 && (isXa
                         || destinations.isTopic()
-                        || consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.TRANSACTED)) {
+                        || consuming.acknowledge() != ConsumerSettings.Acknowledge.TRANSACTED)) {
             throw new IllegalArgumentException("disconnecting consumers requires local transactions and queues:"
                     + " cut-every=" + cutIntervalS + " xa=" + isXa + " topic=" + destinations.isTopic() + " ack="
                     + consuming.acknowledge());
@@ -73,11 +73,11 @@ public record BenchmarkWorkload(
 
     /** For a workload without a quiet queue. */
     public BenchmarkWorkload(
-            BenchmarkProducerSettings producerSettings,
-            BenchmarkConsumerSettings consuming,
+            ProducerSettings producerSettings,
+            ConsumerSettings consuming,
             BenchmarkDestinationSettings destinations,
-            BenchmarkMessageSettings messageSettings,
-            BenchmarkDurationSettings durations,
+            MessageSettings messageSettings,
+            DurationSettings durations,
             boolean isXa,
             int cutIntervalS) {
         this(producerSettings, consuming, destinations, messageSettings, durations, isXa, cutIntervalS, 0);
@@ -86,11 +86,11 @@ public record BenchmarkWorkload(
     /** The workload of the quiet queue: one producer of durable 1 KiB messages with blocking sends, and one consumer. */
     public BenchmarkWorkload quietQueue() {
         return new BenchmarkWorkload(
-                new BenchmarkProducerSettings(1, probeRatePerS, 0, 0, true, 0),
-                new BenchmarkConsumerSettings(1, BenchmarkConsumerSettings.Acknowledge.AUTO, 1, true, false),
+                new ProducerSettings(1, probeRatePerS, 0, 0, true, 0),
+                new ConsumerSettings(1, ConsumerSettings.Acknowledge.AUTO, 1, true, false),
                 new BenchmarkDestinationSettings(false, 1),
-                new BenchmarkMessageSettings(MessageSizeDistribution.parse("1k"), List.of(4), 0),
-                new BenchmarkDurationSettings(durations.warmupMs(), durations.durationMs(), 0, false, durations.drainMs()),
+                new MessageSettings(MessageSizeDistribution.parse("1k"), List.of(4), 0),
+                new DurationSettings(durations.warmupMs(), durations.durationMs(), 0, false, durations.drainMs()),
                 false,
                 0);
     }
@@ -119,7 +119,7 @@ public record BenchmarkWorkload(
         isUsed.put("--groups", messageSettings.groups() > 0);
         isUsed.put("--customers", messageSettings.customers() > 0);
         isUsed.put("--selectors", consuming.usesSelectors());
-        isUsed.put("--ack", consuming.acknowledge() != BenchmarkConsumerSettings.Acknowledge.AUTO);
+        isUsed.put("--ack", consuming.acknowledge() != ConsumerSettings.Acknowledge.AUTO);
         return isUsed.keySet().stream().filter(isUsed::get).toList();
     }
 

@@ -71,11 +71,14 @@ class BenchmarkDriverTest {
                 "half=--warmup 0 --messages 10 --rate 50%");
 
         assertTrue(code == 0 || code == 4, output::toString);
-        double mostPerS =
-                BenchmarkResult.read(directory.resolve("most.json")).throughput().receivedPerS();
+        double mostPerS = BenchmarkResult.read(directory.resolve("most.json"))
+                .throughput()
+                .receivedPerS();
         assertEquals(
                 mostPerS / 2,
-                BenchmarkResult.read(directory.resolve("half.json")).throughput().targetPerS(),
+                BenchmarkResult.read(directory.resolve("half.json"))
+                        .throughput()
+                        .targetPerS(),
                 1);
     }
 

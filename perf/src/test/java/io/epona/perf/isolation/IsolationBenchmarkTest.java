@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.perf.provider.BenchmarkConnectionFactorySpec;
-import io.epona.perf.provider.BenchmarkProviderException;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.perf.provider.ProviderException;
 import io.epona.protocol.Durability;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -40,7 +40,7 @@ class IsolationBenchmarkTest {
 
     private static class NoDisturbance implements Disturbance {
         @Override
-        public Bystander prepare(IsolationClients clients) throws JMSException, BenchmarkProviderException {
+        public Bystander prepare(IsolationClients clients) throws JMSException, ProviderException {
             return clients.bystanderOnQueue(clients.connect(), Bystander.RATE_PER_S);
         }
 
@@ -58,8 +58,7 @@ class IsolationBenchmarkTest {
                 .port(0)
                 .start();
         target = BenchmarkTarget.connect(
-                "epona",
-                BenchmarkConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), broker.uri()));
+                "epona", ConnectionFactorySpec.of(List.of(), EponaConnectionFactory.class.getName(), broker.uri()));
     }
 
     @AfterEach

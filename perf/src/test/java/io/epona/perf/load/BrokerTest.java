@@ -4,7 +4,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
-import io.epona.perf.provider.BenchmarkConnectionSupplier;
+import io.epona.perf.provider.ConnectionSupplier;
 import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.protocol.Durability;
 import jakarta.jms.ConnectionFactory;
@@ -42,11 +42,11 @@ abstract class BrokerTest {
         return new EponaConnectionFactory(broker.uri());
     }
 
-    BenchmarkRawMeasurements run(ConnectionFactory factory, BenchmarkWorkload workload) throws Exception {
+    RawMeasurements run(ConnectionFactory factory, BenchmarkWorkload workload) throws Exception {
         return run(factory::createConnection, workload);
     }
 
-    BenchmarkRawMeasurements run(BenchmarkWorkload workload) throws Exception {
+    RawMeasurements run(BenchmarkWorkload workload) throws Exception {
         return run(
                 workload.isXa()
                         ? new EponaXAConnectionFactory(broker.uri())::createXAConnection
@@ -54,9 +54,8 @@ abstract class BrokerTest {
                 workload);
     }
 
-    private BenchmarkRawMeasurements run(BenchmarkConnectionSupplier connector, BenchmarkWorkload workload)
-            throws Exception {
-        return new BenchmarkLoadRun(
+    private RawMeasurements run(ConnectionSupplier connector, BenchmarkWorkload workload) throws Exception {
+        return new LoadRun(
                         new JmsBenchmarkDriver(connector::connect),
                         workload,
                         runs.incrementAndGet(),

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.perf.load.FaultyFactory.Fault;
-import io.epona.perf.result.BenchmarkDeliveryCheckResult;
-import io.epona.perf.workload.BenchmarkDurationSettings;
-import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.result.DeliveryCheckResult;
+import io.epona.perf.workload.DurationSettings;
+import io.epona.perf.workload.ProducerSettings;
 import io.epona.perf.workload.Workloads;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
@@ -26,7 +26,7 @@ class PlantedFaultTest extends BrokerTest {
 
     @Test
     void shouldFindALostMessage() throws Exception {
-        BenchmarkDeliveryCheckResult found = runWith((message, listener) -> {
+        DeliveryCheckResult found = runWith((message, listener) -> {
             if (count.incrementAndGet() != VICTIM) {
                 listener.onMessage(message);
             }
@@ -38,7 +38,7 @@ class PlantedFaultTest extends BrokerTest {
 
     @Test
     void shouldFindADuplicateMessage() throws Exception {
-        BenchmarkDeliveryCheckResult found = runWith((message, listener) -> {
+        DeliveryCheckResult found = runWith((message, listener) -> {
             listener.onMessage(message);
             if (count.incrementAndGet() == VICTIM) {
                 try {
@@ -57,7 +57,7 @@ class PlantedFaultTest extends BrokerTest {
     @Test
     void shouldFindReorderedMessages() throws Exception {
         AtomicReference<Message> kept = new AtomicReference<>();
-        BenchmarkDeliveryCheckResult found = runWith((message, listener) -> {
+        DeliveryCheckResult found = runWith((message, listener) -> {
             if (count.incrementAndGet() == VICTIM) {
                 kept.set(message);
                 return;
@@ -75,7 +75,7 @@ class PlantedFaultTest extends BrokerTest {
 
     @Test
     void shouldFindAnAlteredMessage() throws Exception {
-        BenchmarkDeliveryCheckResult found = runWith((message, listener) -> {
+        DeliveryCheckResult found = runWith((message, listener) -> {
             if (count.incrementAndGet() == VICTIM) {
                 try {
                     BytesMessage body = (BytesMessage) message;
@@ -96,20 +96,20 @@ class PlantedFaultTest extends BrokerTest {
 
     @Test
     void shouldReportAListenerException() throws Exception {
-        BenchmarkDeliveryCheckResult found = runWith((message, listener) -> {
+        DeliveryCheckResult found = runWith((message, listener) -> {
             listener.onMessage(count.incrementAndGet() == VICTIM ? null : message);
         });
 
         assertFalse(found.isGood(), found.text());
     }
 
-    private BenchmarkDeliveryCheckResult runWith(Fault fault) throws Exception {
+    private DeliveryCheckResult runWith(Fault fault) throws Exception {
         count.set(0);
-        BenchmarkRawMeasurements outcome = run(
+        RawMeasurements outcome = run(
                 FaultyFactory.wrap(factory(), fault),
                 Workloads.of(50)
-                        .with(new BenchmarkProducerSettings(1, 0, 0, 0, true, 0))
-                        .with(new BenchmarkDurationSettings(0, 20_000, 50, false, 500))
+                        .with(new ProducerSettings(1, 0, 0, 0, true, 0))
+                        .with(new DurationSettings(0, 20_000, 50, false, 500))
                         .build());
         assertTrue(outcome.deliveryCheck().sent() > 0);
         return outcome.deliveryCheck();

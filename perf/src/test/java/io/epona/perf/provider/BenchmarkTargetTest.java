@@ -35,7 +35,7 @@ class BenchmarkTargetTest {
     }
 
     /** The broker on the class path. */
-    private static final class OfClassPath implements BenchmarkProviderPreset {
+    private static final class OfClassPath implements ProviderPreset {
         @Override
         public String name() {
             return "test";
@@ -57,19 +57,19 @@ class BenchmarkTargetTest {
         }
 
         @Override
-        public BenchmarkConnectionFactorySpec factory(String url) {
-            return BenchmarkConnectionFactorySpec.of(jars(), EponaConnectionFactory.class.getName(), url);
+        public ConnectionFactorySpec factory(String url) {
+            return ConnectionFactorySpec.of(jars(), EponaConnectionFactory.class.getName(), url);
         }
 
         @Override
-        public BenchmarkBrokerLaunchSpec launch(Path directory, int port) {
+        public BrokerLaunchSpec launch(Path directory, int port) {
             List<String> command =
-                    BenchmarkBrokerLaunchSpec.java(List.of(), List.of(Path.of(System.getProperty("java.class.path"))));
+                    BrokerLaunchSpec.java(List.of(), List.of(Path.of(System.getProperty("java.class.path"))));
             command.addAll(List.of(
                     Broker.class.getName(),
                     Integer.toString(port),
                     directory.resolve("data").toString()));
-            return new BenchmarkBrokerLaunchSpec(command, Map.of());
+            return new BrokerLaunchSpec(command, Map.of());
         }
     }
 

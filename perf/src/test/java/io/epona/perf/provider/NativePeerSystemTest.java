@@ -3,14 +3,14 @@ package io.epona.perf.provider;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.perf.load.BenchmarkLoadRun;
-import io.epona.perf.result.BenchmarkDeliveryCheckResult;
-import io.epona.perf.workload.BenchmarkConsumerSettings;
+import io.epona.perf.load.LoadRun;
+import io.epona.perf.result.DeliveryCheckResult;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
-import io.epona.perf.workload.BenchmarkDurationSettings;
-import io.epona.perf.workload.BenchmarkMessageSettings;
-import io.epona.perf.workload.BenchmarkProducerSettings;
+import io.epona.perf.workload.ConsumerSettings;
+import io.epona.perf.workload.DurationSettings;
+import io.epona.perf.workload.MessageSettings;
 import io.epona.perf.workload.MessageSizeDistribution;
+import io.epona.perf.workload.ProducerSettings;
 import io.epona.perf.workload.Workloads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,10 +55,10 @@ class NativePeerSystemTest {
             })
     void shouldDeliverEverythingOnLoopbackAndLeaveNothing(String name) throws Exception {
         List<ProcessHandle> processes;
-        try (BenchmarkTarget target = BenchmarkTarget.start(BenchmarkPresetRegistry.named(name), directory)) {
+        try (BenchmarkTarget target = BenchmarkTarget.start(PresetRegistry.named(name), directory)) {
             int number = 0;
             for (Workloads workload : workloads()) {
-                BenchmarkDeliveryCheckResult found = new BenchmarkLoadRun(
+                DeliveryCheckResult found = new LoadRun(
                                 target.driver(workload.build()),
                                 workload.build(),
                                 ++number,
@@ -82,17 +82,15 @@ class NativePeerSystemTest {
     }
 
     private static List<Workloads> workloads() {
-        Workloads small = Workloads.of(MESSAGES).with(new BenchmarkDurationSettings(0, 5_000, MESSAGES, false, 30_000));
-        Workloads window = small.with(new BenchmarkProducerSettings(2, 0, 64, 0, true, 0));
+        Workloads small = Workloads.of(MESSAGES).with(new DurationSettings(0, 5_000, MESSAGES, false, 30_000));
+        Workloads window = small.with(new ProducerSettings(2, 0, 64, 0, true, 0));
         return List.of(
                 small,
-                window.with(
-                        new BenchmarkMessageSettings(MessageSizeDistribution.parse("40-300:9,64k:1"), List.of(4), 0)),
+                window.with(new MessageSettings(MessageSizeDistribution.parse("40-300:9,64k:1"), List.of(4), 0)),
                 window.with(new BenchmarkDestinationSettings(false, 2))
-                        .with(new BenchmarkConsumerSettings(
-                                3, BenchmarkConsumerSettings.Acknowledge.AUTO, 1, true, false)),
+                        .with(new ConsumerSettings(3, ConsumerSettings.Acknowledge.AUTO, 1, true, false)),
                 window.with(new BenchmarkDestinationSettings(false, 3))
-                        .with(new BenchmarkDurationSettings(0, 5_000, MESSAGES, true, 30_000)));
+                        .with(new DurationSettings(0, 5_000, MESSAGES, true, 30_000)));
     }
 
     private static List<String> listeningAddresses(List<ProcessHandle> processes) throws IOException {

@@ -31,7 +31,7 @@ class BenchmarkResultTest {
         Map<String, Object> old = SampleResults.of("old", 10, 1).toMap();
         old.keySet().removeAll(List.of("warmUp", "cpuPerMessage", "quietQueueLatency"));
 
-        BenchmarkResult result = BenchmarkResult.of(new BenchmarkJsonFieldReader("old.json", old));
+        BenchmarkResult result = BenchmarkResult.of(new JsonFieldReader("old.json", old));
 
         assertEquals(10, result.throughput().sentPerS());
         assertEquals(0, result.quietDeliveries().count());
@@ -41,26 +41,26 @@ class BenchmarkResultTest {
     void shouldRejectOtherFiles() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> BenchmarkResult.of(new BenchmarkJsonFieldReader("x.json", Map.of("format", "other/1"))));
+                () -> BenchmarkResult.of(new JsonFieldReader("x.json", Map.of("format", "other/1"))));
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class,
-                () -> BenchmarkResult.of(new BenchmarkJsonFieldReader("x.json", Map.of("format", "epona-perf-run/1"))));
+                () -> BenchmarkResult.of(new JsonFieldReader("x.json", Map.of("format", "epona-perf-run/1"))));
         assertTrue(e.getMessage().contains("x.json.label"), e.getMessage());
-        assertThrows(IllegalArgumentException.class, () -> BenchmarkJsonCodec.readObject("x.json", "{\"a\":"));
-        assertThrows(IllegalArgumentException.class, () -> BenchmarkJsonCodec.readObject("x.json", "[1]"));
-        assertThrows(IllegalArgumentException.class, () -> BenchmarkJsonCodec.readObject("x.json", ""));
+        assertThrows(IllegalArgumentException.class, () -> JsonCodec.readObject("x.json", "{\"a\":"));
+        assertThrows(IllegalArgumentException.class, () -> JsonCodec.readObject("x.json", "[1]"));
+        assertThrows(IllegalArgumentException.class, () -> JsonCodec.readObject("x.json", ""));
     }
 
     @Test
     void shouldMissARateByMoreThanAHundredth() {
-        assertFalse(new BenchmarkThroughput(1000, 990, 0, 0, 1).isMissed());
-        assertTrue(new BenchmarkThroughput(1000, 989, 0, 0, 1).isMissed());
-        assertFalse(new BenchmarkThroughput(0, 1, 0, 0, 1).isMissed());
+        assertFalse(new Throughput(1000, 990, 0, 0, 1).isMissed());
+        assertTrue(new Throughput(1000, 989, 0, 0, 1).isMissed());
+        assertFalse(new Throughput(0, 1, 0, 0, 1).isMissed());
     }
 
     @Test
     void shouldNotQuoteWhatWasMissedOrNotVerified() {
-        BenchmarkResult missed = SampleResults.of("missed", new BenchmarkThroughput(1000, 10, 10, 0, 1), 1);
+        BenchmarkResult missed = SampleResults.of("missed", new Throughput(1000, 10, 10, 0, 1), 1);
 
         assertFalse(missed.isQuotable());
         assertEquals("MISSED RATE", missed.mark());
@@ -69,7 +69,7 @@ class BenchmarkResultTest {
 
     @Test
     void shouldDescribeTheError() {
-        BenchmarkDeliveryCheckResult bad = new BenchmarkDeliveryCheckResult(
+        DeliveryCheckResult bad = new DeliveryCheckResult(
                 10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
 
         assertFalse(bad.isGood());

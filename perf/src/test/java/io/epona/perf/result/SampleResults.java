@@ -10,11 +10,11 @@ public final class SampleResults {
 
     /** A good result with two latencies, of which the greater is the maximum. */
     public static BenchmarkResult of(String label, double perS, long... latenciesNs) {
-        return of(label, new BenchmarkThroughput(0, perS, perS, 0, 10), latenciesNs);
+        return of(label, new Throughput(0, perS, perS, 0, 10), latenciesNs);
     }
 
     /** A result with these rates. */
-    public static BenchmarkResult of(String label, BenchmarkThroughput throughput, long... latenciesNs) {
+    public static BenchmarkResult of(String label, Throughput throughput, long... latenciesNs) {
         Histogram histogram = new Histogram(3);
         for (long ns : latenciesNs) {
             histogram.recordValue(ns);
@@ -30,10 +30,10 @@ public final class SampleResults {
                 throughput,
                 summary,
                 summary,
-                new BenchmarkDeliveryCheckResult(10, 1, 9, 0, 0, 0, 0, 0, 2, 0, List.of(), List.of()),
+                new DeliveryCheckResult(10, 1, 9, 0, 0, 0, 0, 0, 2, 0, List.of(), List.of()),
                 Map.of("cpuPercent", 12.5),
-                new BenchmarkWarmUpResult(7, true, 0),
-                new BenchmarkCpuCost(2_500, 1_500),
+                new WarmUpResult(7, true, 0),
+                new CpuCost(2_500, 1_500),
                 summary);
     }
 }

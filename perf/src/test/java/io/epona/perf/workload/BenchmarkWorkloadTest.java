@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
+import io.epona.perf.workload.ConsumerSettings.Acknowledge;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -12,15 +12,13 @@ import org.junit.jupiter.api.function.Executable;
 class BenchmarkWorkloadTest {
     @Test
     void shouldNameTheSettingThatIsOutOfRange() {
-        refuses("producers=0", () -> new BenchmarkProducerSettings(0, 0, 0, 0, true, 0));
-        refuses("rate=-1.0", () -> new BenchmarkProducerSettings(1, -1, 0, 0, true, 0));
-        refuses("rate=NaN", () -> new BenchmarkProducerSettings(1, Double.NaN, 0, 0, true, 0));
+        refuses("producers=0", () -> new ProducerSettings(0, 0, 0, 0, true, 0));
+        refuses("rate=-1.0", () -> new ProducerSettings(1, -1, 0, 0, true, 0));
+        refuses("rate=NaN", () -> new ProducerSettings(1, Double.NaN, 0, 0, true, 0));
         refuses("queues=50001 allowed=1..50000", () -> new BenchmarkDestinationSettings(false, 50_001));
-        refuses(
-                "priorities=[10]",
-                () -> new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(10), 0));
-        refuses("duration=0", () -> new BenchmarkDurationSettings(0, 0, 0, false, 1));
-        refuses("window=1 batch=1", () -> new BenchmarkProducerSettings(1, 0, 1, 1, true, 0));
+        refuses("priorities=[10]", () -> new MessageSettings(MessageSizeDistribution.parse("100"), List.of(10), 0));
+        refuses("duration=0", () -> new DurationSettings(0, 0, 0, false, 1));
+        refuses("window=1 batch=1", () -> new ProducerSettings(1, 0, 1, 1, true, 0));
     }
 
     @Test
@@ -29,25 +27,25 @@ class BenchmarkWorkloadTest {
                 "topic=true",
                 () -> Workloads.of(1)
                         .with(new BenchmarkDestinationSettings(true, 1))
-                        .with(new BenchmarkDurationSettings(0, 1, 0, true, 1))
+                        .with(new DurationSettings(0, 1, 0, true, 1))
                         .build());
         refuses(
                 "consumers=3 queues=2",
                 () -> Workloads.of(1)
                         .with(new BenchmarkDestinationSettings(false, 2))
-                        .with(new BenchmarkConsumerSettings(3, Acknowledge.AUTO, 1, true, true))
+                        .with(new ConsumerSettings(3, Acknowledge.AUTO, 1, true, true))
                         .build());
         refuses(
                 "xa=true batch=0",
                 () -> Workloads.of(1)
                         .xa(1)
-                        .with(new BenchmarkProducerSettings(1, 0, 0, 0, true, 0))
+                        .with(new ProducerSettings(1, 0, 0, 0, true, 0))
                         .build());
         refuses(
                 "consume=receive",
                 () -> Workloads.of(1)
                         .with(new BenchmarkDestinationSettings(false, 2))
-                        .with(new BenchmarkConsumerSettings(1, Acknowledge.AUTO, 1, false, false))
+                        .with(new ConsumerSettings(1, Acknowledge.AUTO, 1, false, false))
                         .build());
     }
 
@@ -57,7 +55,13 @@ class BenchmarkWorkloadTest {
         refuses(
                 "cut-every=1 xa=false topic=false ack=AUTO",
                 () -> new BenchmarkWorkload(
-                        base.producerSettings(), base.consuming(), base.destinations(), base.messageSettings(), base.durations(), false, 1));
+                        base.producerSettings(),
+                        base.consuming(),
+                        base.destinations(),
+                        base.messageSettings(),
+                        base.durations(),
+                        false,
+                        1));
     }
 
     @Test
@@ -67,12 +71,12 @@ class BenchmarkWorkloadTest {
         assertEquals(1, Workloads.of(1).build().deliveriesPerMessage());
         assertEquals(
                 5,
-                topic.with(new BenchmarkConsumerSettings(5, Acknowledge.AUTO, 1, true, false))
+                topic.with(new ConsumerSettings(5, Acknowledge.AUTO, 1, true, false))
                         .build()
                         .deliveriesPerMessage());
         assertEquals(
                 1,
-                topic.with(new BenchmarkConsumerSettings(5, Acknowledge.AUTO, 1, true, true))
+                topic.with(new ConsumerSettings(5, Acknowledge.AUTO, 1, true, true))
                         .build()
                         .deliveriesPerMessage());
     }

@@ -1,24 +1,24 @@
 package io.epona.perf.workload;
 
-import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
+import io.epona.perf.workload.ConsumerSettings.Acknowledge;
 import java.util.List;
 
 /** Small workloads for tests, to be changed in one point each. */
 public record Workloads(
-        BenchmarkProducerSettings producerSettings,
-        BenchmarkConsumerSettings consuming,
+        ProducerSettings producerSettings,
+        ConsumerSettings consuming,
         BenchmarkDestinationSettings places,
-        BenchmarkMessageSettings messageSettings,
-        BenchmarkDurationSettings durations,
+        MessageSettings messageSettings,
+        DurationSettings durations,
         boolean isXa) {
     /** One producer, one consumer, one queue, small messages, at most {@code messages} of them. */
     public static Workloads of(long messages) {
         return new Workloads(
-                new BenchmarkProducerSettings(1, 0, 0, 0, true, 10_000),
-                new BenchmarkConsumerSettings(1, Acknowledge.AUTO, 100, true, false),
+                new ProducerSettings(1, 0, 0, 0, true, 10_000),
+                new ConsumerSettings(1, Acknowledge.AUTO, 100, true, false),
                 new BenchmarkDestinationSettings(false, 1),
-                new BenchmarkMessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 0),
-                new BenchmarkDurationSettings(0, 20_000, messages, false, 3_000),
+                new MessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 0),
+                new DurationSettings(0, 20_000, messages, false, 3_000),
                 false);
     }
 
@@ -28,12 +28,12 @@ public record Workloads(
     }
 
     /** Replaces the producer settings. */
-    public Workloads with(BenchmarkProducerSettings other) {
+    public Workloads with(ProducerSettings other) {
         return new Workloads(other, consuming, places, messageSettings, durations, isXa);
     }
 
     /** Replaces the consumer settings. */
-    public Workloads with(BenchmarkConsumerSettings other) {
+    public Workloads with(ConsumerSettings other) {
         return new Workloads(producerSettings, other, places, messageSettings, durations, isXa);
     }
 
@@ -43,20 +43,20 @@ public record Workloads(
     }
 
     /** Replaces the message content. */
-    public Workloads with(BenchmarkMessageSettings other) {
+    public Workloads with(MessageSettings other) {
         return new Workloads(producerSettings, consuming, places, other, durations, isXa);
     }
 
     /** Replaces the span. */
-    public Workloads with(BenchmarkDurationSettings other) {
+    public Workloads with(DurationSettings other) {
         return new Workloads(producerSettings, consuming, places, messageSettings, other, isXa);
     }
 
     /** Uses XA transactions of this many messages for both producers and consumers. */
     public Workloads xa(int batch) {
         return new Workloads(
-                new BenchmarkProducerSettings(1, 0, 0, batch, true, 0),
-                new BenchmarkConsumerSettings(1, Acknowledge.TRANSACTED, batch, false, false),
+                new ProducerSettings(1, 0, 0, batch, true, 0),
+                new ConsumerSettings(1, Acknowledge.TRANSACTED, batch, false, false),
                 places,
                 messageSettings,
                 durations,

@@ -79,7 +79,8 @@ final class MdbDeliverySession implements MessageListener {
             UnaryOperator<XAResource> resources)
             throws JMSException, ResourceException {
         boolean isTransacted = isTransacted(endpoints);
-        boolean isDupsOk = AdapterPropertyValues.is(destination.config().acknowledgeMode(), AdapterPropertyValues.DUPS_OK);
+        boolean isDupsOk =
+                AdapterPropertyValues.is(destination.config().acknowledgeMode(), AdapterPropertyValues.DUPS_OK);
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
@@ -88,7 +89,9 @@ final class MdbDeliverySession implements MessageListener {
         boolean isOpen = false;
         try {
             opened.endpoint = endpoints.createEndpoint(resource);
-            destination.createConsumer(session, connection.getClientID() != null).setMessageListener(opened);
+            destination
+                    .createConsumer(session, connection.getClientID() != null)
+                    .setMessageListener(opened);
             isOpen = true;
             return opened;
         } finally {

@@ -68,7 +68,8 @@ public record MdbDestination(
         } else if (isEmpty(name) && metadata.mappedName().isEmpty()) {
             throw new InvalidPropertyException("bean has no destination: set destination or destinationLookup");
         } else if (isEmpty(name) || name.startsWith("java:")) {
-            return new MdbDestination(config, subscription, lookUp(isEmpty(name) ? metadata.mappedName() : name), false);
+            return new MdbDestination(
+                    config, subscription, lookUp(isEmpty(name) ? metadata.mappedName() : name), false);
         }
         EponaDestination bound = null;
         boolean isUnbound = false;

@@ -135,7 +135,8 @@ public final class MdbEndpointActivation {
                 connect();
             }
             while (sessions.size() < destination.sessionCount()) {
-                sessions.add(MdbDeliverySession.open(connection, destination, endpoints, name, stop, failures, resources));
+                sessions.add(
+                        MdbDeliverySession.open(connection, destination, endpoints, name, stop, failures, resources));
             }
             failures.reportResumed();
             return !isAwaitingBinding();
@@ -156,7 +157,8 @@ public final class MdbEndpointActivation {
 
     private void lookUpAgain() throws NamingException, ResourceException {
         lookupsLeft--;
-        destination = MdbDestination.hasScopedName(config, declared) ? lookUpInBean() : MdbDestination.of(config, declared);
+        destination =
+                MdbDestination.hasScopedName(config, declared) ? lookUpInBean() : MdbDestination.of(config, declared);
         if (!destination.isUnbound()) {
             close();
         }
@@ -188,7 +190,8 @@ public final class MdbEndpointActivation {
         ConnectionParameters parameters = clientId == null ? common : common.withClientId(clientId);
         configureRedelivery(parameters);
         resources = xaResources.wrapperFor(common, endpoints.getClass().getClassLoader());
-        connection = parameters.withPrefetch(config.prefetch())
+        connection = parameters
+                .withPrefetch(config.prefetch())
                 .withConnectionName(name)
                 .xaFactory(runtime)
                 .createXAConnection();

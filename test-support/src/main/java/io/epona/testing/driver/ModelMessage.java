@@ -39,6 +39,7 @@ public record ModelMessage(
                 + (priority == DEFAULT_PRIORITY ? "" : " priority=" + priority)
                 + (deliveryTimeMs == 0 ? "" : " deliveryTimeMs=" + deliveryTimeMs)
                 + (expirationMs == 0 ? "" : " expirationMs=" + expirationMs)
-                + (properties.equals(ModelMessageProperties.NONE) ? "" : " " + properties) + " length=" + body.length() + ")";
+                + (properties.equals(ModelMessageProperties.NONE) ? "" : " " + properties) + " length=" + body.length()
+                + ")";
     }
 }

@@ -1,13 +1,13 @@
 package io.epona.testing.model;
 
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ObservedDestination;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * message, and in which order messages arrive that the broker moves at the same time. Both are observed.
  */
 public final class BrokerReferenceModel {
-    private final ModelTestBrokerSetup setup;
+    private final BrokerSetup setup;
     private final DestinationTopologyModel topology;
     private final MessageLifecycleModel lifecycle;
     private final ConsumersModel consumers;
@@ -42,7 +42,7 @@ public final class BrokerReferenceModel {
     private long lastConnection;
     private boolean hasRaced;
 
-    public BrokerReferenceModel(ModelTestBrokerSetup setup, long nowMs) {
+    public BrokerReferenceModel(BrokerSetup setup, long nowMs) {
         this.setup = setup;
         topology = new DestinationTopologyModel(setup);
         setClock(nowMs);
@@ -156,8 +156,8 @@ public final class BrokerReferenceModel {
      *
      * @return the deliveries whose messages were superseded, and are gone now
      */
-    public List<ModelTestObservedDelivery> restart(Set<Integer> lostClients) {
-        List<ModelTestObservedDelivery> gone = consumers.all().stream()
+    public List<ObservedDelivery> restart(Set<Integer> lostClients) {
+        List<ObservedDelivery> gone = consumers.all().stream()
                 .filter(consumer -> !lostClients.contains(consumer.session().client()))
                 .flatMap(consumer -> consumer.held.stream())
                 .filter(copy -> copy.isSuperseded && !copy.isVolatile())
@@ -199,7 +199,8 @@ public final class BrokerReferenceModel {
 
     public boolean hasAgeLimit() {
         return topology.destinations.keySet().stream()
-                .anyMatch(modelDestinationName -> topology.policy(modelDestinationName).number("maxAgeMs") > 0);
+                .anyMatch(modelDestinationName ->
+                        topology.policy(modelDestinationName).number("maxAgeMs") > 0);
     }
 
     /** Whether a restart loses anything. */
@@ -225,13 +226,13 @@ public final class BrokerReferenceModel {
      * @param isComplete false if a crash has cut the deliveries short
      */
     public void settle(
-            List<ModelTestObservedDelivery> deliveries,
-            Function<ModelDestinationName, List<ModelTestObservedDelivery>> browser,
+            List<ObservedDelivery> deliveries,
+            Function<ModelDestinationName, List<ObservedDelivery>> browser,
             boolean isComplete) {
         Map<ModelQueue, Long> credited = consumers.all().stream()
                 .filter(consumer -> consumer.credit > 0)
                 .collect(Collectors.groupingBy(ModelConsumer::source, Collectors.counting()));
-        List<ModelTestObservedDelivery> unexplained = new ArrayList<>(deliveries);
+        List<ObservedDelivery> unexplained = new ArrayList<>(deliveries);
         List<ModelMessageCopy> delivered = new ArrayList<>();
         boolean isChanged = true;
         while (isChanged) {
@@ -277,7 +278,7 @@ public final class BrokerReferenceModel {
 
     private boolean explain(
             ModelDispatchRules dispatch,
-            ModelTestObservedDelivery delivery,
+            ObservedDelivery delivery,
             Map<ModelQueue, Long> credited,
             List<ModelMessageCopy> delivered) {
         ModelConsumer consumer = consumers.get(delivery.consumer());
@@ -306,7 +307,7 @@ public final class BrokerReferenceModel {
      * Puts the messages that the broker has added to a queue in this step into the order that it has chosen. Those that a browser
      * does not see any more were evicted or replaced, so they came before those that took their place.
      */
-    private void adoptOrder(Function<ModelDestinationName, List<ModelTestObservedDelivery>> browser) {
+    private void adoptOrder(Function<ModelDestinationName, List<ObservedDelivery>> browser) {
         Map<ModelQueue, List<ModelMessageCopy>> byQueue = new LinkedHashMap<>();
         topology.unordered.stream()
                 .filter(copy -> copy.source.spec == null && copy.state != ModelMessageCopy.State.GONE)
@@ -319,7 +320,7 @@ public final class BrokerReferenceModel {
         });
     }
 
-    private void adoptOrder(List<ModelMessageCopy> copies, List<ModelTestObservedDelivery> browsed) {
+    private void adoptOrder(List<ModelMessageCopy> copies, List<ObservedDelivery> browsed) {
         Deque<Long> orders =
                 copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
         // One that may look either way must not take the place of a copy that can look only one way.
@@ -327,8 +328,8 @@ public final class BrokerReferenceModel {
                 .sorted(Comparator.comparing(copy -> copy.arrival.isMarkOptional))
                 .collect(Collectors.groupingBy(copy -> copy.message().id(), Collectors.toCollection(ArrayDeque::new)));
         Set<ModelMessageCopy> unseen = new LinkedHashSet<>(copies);
-        for (ModelTestObservedDelivery seen : browsed.stream()
-                .sorted(Comparator.comparingLong(ModelTestObservedDelivery::tag).reversed())
+        for (ObservedDelivery seen : browsed.stream()
+                .sorted(Comparator.comparingLong(ObservedDelivery::tag).reversed())
                 .toList()) {
             Deque<ModelMessageCopy> candidates = byId.getOrDefault(seen.id(), new ArrayDeque<>());
             candidates.stream().filter(copy -> copy.matches(seen)).findFirst().ifPresent(copy -> {
@@ -338,7 +339,8 @@ public final class BrokerReferenceModel {
             });
         }
         // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
-        boolean isByLength = topology.policy(copies.get(0).source.modelDestinationName).number("maxBytes") > 0;
+        boolean isByLength =
+                topology.policy(copies.get(0).source.modelDestinationName).number("maxBytes") > 0;
         List<ModelMessageCopy> departed = new ArrayList<>(unseen);
         departed.sort(Comparator.comparingInt(
                 copy -> isByLength ? copy.message().body().length() : 0));
@@ -358,7 +360,7 @@ public final class BrokerReferenceModel {
     }
 
     /** Compares what the broker lists with the model. */
-    public void checkDestinations(Map<ModelDestinationName, ModelTestObservedDestination> listed) {
+    public void checkDestinations(Map<ModelDestinationName, ObservedDestination> listed) {
         Set<ModelDestinationName> expected = new LinkedHashSet<>(topology.destinations.keySet());
         expected.removeIf(ModelDestinationName::isTemporary);
         ModelViolation.unless(
@@ -366,13 +368,14 @@ public final class BrokerReferenceModel {
                 "other destinations exist",
                 () -> "expected=" + expected + " got=" + listed.keySet());
         for (ModelDestinationName modelDestinationName : expected) {
-            ModelTestObservedDestination state =
-                    DestinationTopologyModel.stateOf(topology.sourcesOf(modelDestinationName), topology.find(modelDestinationName).properties);
-            ModelTestObservedDestination got = listed.get(modelDestinationName);
+            ObservedDestination state = DestinationTopologyModel.stateOf(
+                    topology.sourcesOf(modelDestinationName), topology.find(modelDestinationName).properties);
+            ObservedDestination got = listed.get(modelDestinationName);
             ModelViolation.unless(
                     state.equals(got),
                     got.messages() < state.messages() ? "messages are missing" : "destination differs",
-                    () -> modelDestinationName + " expected=" + state + " got=" + got + topology.describe(modelDestinationName));
+                    () -> modelDestinationName + " expected=" + state + " got=" + got
+                            + topology.describe(modelDestinationName));
         }
     }
 }

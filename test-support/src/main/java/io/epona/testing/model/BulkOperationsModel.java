@@ -3,7 +3,7 @@ package io.epona.testing.model;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,13 +24,12 @@ public final class BulkOperationsModel {
         return queue.inDeliveryOrder().stream().filter(copy -> selector.selects(copy.message()));
     }
 
-    public void checkBrowsed(
-            ModelDestinationName queue, ModelSelector selector, List<ModelTestObservedDelivery> browsed) {
+    public void checkBrowsed(ModelDestinationName queue, ModelSelector selector, List<ObservedDelivery> browsed) {
         checkBrowsed(topology.find(queue).queue, selector, browsed);
     }
 
     /** A browser sees messages in flight, too, but none that has expired or waits for its first delivery. */
-    public void checkBrowsed(ModelQueue queue, ModelSelector selector, List<ModelTestObservedDelivery> browsed) {
+    public void checkBrowsed(ModelQueue queue, ModelSelector selector, List<ObservedDelivery> browsed) {
         List<ModelMessageCopy> expected = selected(queue, selector)
                 .filter(copy -> !copy.isExpired(topology.nowMs) && !(copy.isWaiting() && copy.deliveryCount == 0))
                 .toList();

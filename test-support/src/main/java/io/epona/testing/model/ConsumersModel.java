@@ -2,7 +2,7 @@ package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ public final class ConsumersModel {
     }
 
     /** Moves messages to a new, closed consumer of another session. */
-    public void load(List<ModelMessageCopy> copies, List<ModelTestObservedDelivery> renamed, ModelSessionId session) {
+    public void load(List<ModelMessageCopy> copies, List<ObservedDelivery> renamed, ModelSessionId session) {
         ModelConsumer from = copies.get(0).holder;
         ModelConsumerSpec spec = new ModelConsumerSpec(
                 renamed.get(0).consumer(),

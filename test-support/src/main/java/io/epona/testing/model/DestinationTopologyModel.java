@@ -1,9 +1,9 @@
 package io.epona.testing.model;
 
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ObservedDestination;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ public final class DestinationTopologyModel {
     /** Copies that the broker itself has added in this step, in an order that is up to it. */
     final List<ModelMessageCopy> unordered = new ArrayList<>();
 
-    private final ModelTestBrokerSetup setup;
+    private final BrokerSetup setup;
     private final Map<String, ModelQueue> durableSubscriptions = new HashMap<>();
 
     long nowMs;
@@ -42,7 +42,7 @@ public final class DestinationTopologyModel {
     /** While it is, the broker moves and sends nothing by itself. */
     boolean isDiskFull;
 
-    DestinationTopologyModel(ModelTestBrokerSetup setup) {
+    DestinationTopologyModel(BrokerSetup setup) {
         this.setup = setup;
     }
 
@@ -104,7 +104,8 @@ public final class DestinationTopologyModel {
 
     /** Whether limits or last values can remove or reject messages of the destination. */
     public boolean isRestricted(ModelDestinationName modelDestinationName) {
-        return policy(modelDestinationName).hasLimit() || policy(modelDestinationName).hasLastValueKey();
+        return policy(modelDestinationName).hasLimit()
+                || policy(modelDestinationName).hasLastValueKey();
     }
 
     /** Whether the destination is paused, or has a limit that keeps messages out. */
@@ -133,7 +134,9 @@ public final class DestinationTopologyModel {
     /** The queue, or the subscriptions that cover the topic. */
     public List<ModelQueue> sourcesOf(ModelDestinationName modelDestinationName) {
         if (modelDestinationName.isTopic()) {
-            return subscriptions.stream().filter(each -> each.covers(modelDestinationName)).toList();
+            return subscriptions.stream()
+                    .filter(each -> each.covers(modelDestinationName))
+                    .toList();
         }
         return find(modelDestinationName) == null ? List.of() : List.of(find(modelDestinationName).queue);
     }
@@ -253,7 +256,7 @@ public final class DestinationTopologyModel {
     }
 
     /** What the broker must list of the sources together. */
-    public static ModelTestObservedDestination stateOf(List<ModelQueue> sources, Map<String, String> properties) {
+    public static ObservedDestination stateOf(List<ModelQueue> sources, Map<String, String> properties) {
         long messages = 0;
         long inFlight = 0;
         long delayed = 0;
@@ -264,7 +267,7 @@ public final class DestinationTopologyModel {
                 delayed += copy.isWaiting() ? 1 : 0;
             }
         }
-        return new ModelTestObservedDestination(messages, inFlight, delayed, properties);
+        return new ObservedDestination(messages, inFlight, delayed, properties);
     }
 
     /** For a failure's message. */

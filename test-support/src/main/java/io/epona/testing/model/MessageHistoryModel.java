@@ -85,7 +85,9 @@ public final class MessageHistoryModel {
     }
 
     public List<ModelMessage> messages(ModelDestinationName modelDestinationName) {
-        return since(modelDestinationName, 0).stream().map(arrival -> arrival.message).toList();
+        return since(modelDestinationName, 0).stream()
+                .map(arrival -> arrival.message)
+                .toList();
     }
 
     /**

@@ -134,8 +134,8 @@ final class MessageLifecycleModel {
 
     private boolean hasLimit(ModelQueue source) {
         return topology.destinations.keySet().stream()
-                .anyMatch(destination ->
-                        source.covers(destination) && topology.policy(destination).hasLimit());
+                .anyMatch(destination -> source.covers(destination)
+                        && topology.policy(destination).hasLimit());
     }
 
     /** Removes all but the newest value of each key, and marks those that are in flight. */

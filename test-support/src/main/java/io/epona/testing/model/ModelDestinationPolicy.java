@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * @param own the destination's properties, which take precedence
  * @param pattern the settings of the configuration's pattern, which matches every name
  */
-record ModelDestinationPolicy(ModelDestinationName modelDestinationName, Map<String, String> own, Map<String, String> pattern) {
+record ModelDestinationPolicy(
+        ModelDestinationName modelDestinationName, Map<String, String> own, Map<String, String> pattern) {
     private static final int MAX_NAME_LENGTH = 1024;
     private static final Map<String, String> DEFAULTS = Map.of(
             "maxDeliveries", "10",
@@ -44,7 +45,8 @@ record ModelDestinationPolicy(ModelDestinationName modelDestinationName, Map<Str
     }
 
     boolean hasLimit() {
-        return !modelDestinationName.isTemporary() && number("maxMessages") + number("maxBytes") + number("maxAgeMs") > 0;
+        return !modelDestinationName.isTemporary()
+                && number("maxMessages") + number("maxBytes") + number("maxAgeMs") > 0;
     }
 
     /** Whether its limits remove old messages, instead of keeping new ones out. */
@@ -67,7 +69,8 @@ record ModelDestinationPolicy(ModelDestinationName modelDestinationName, Map<Str
      * @param key {@code deadLetterQueue} or {@code expiryQueue}
      */
     ModelDestinationName queueOf(String key) {
-        String name = text(key).replace("*", modelDestinationName.isTemporary() ? "temporary" : modelDestinationName.name());
+        String name =
+                text(key).replace("*", modelDestinationName.isTemporary() ? "temporary" : modelDestinationName.name());
         while (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH) {
             name = name.substring(0, name.length() - 1);
         }
@@ -77,7 +80,8 @@ record ModelDestinationPolicy(ModelDestinationName modelDestinationName, Map<Str
     /** Whether it is one of the queues to which the pattern, or the default, dead-letters. */
     boolean isPatternsDeadLetterQueue() {
         ModelDestinationPolicy ofPattern = new ModelDestinationPolicy(modelDestinationName, Map.of(), pattern);
-        return !modelDestinationName.isTopic() && (fits(ofPattern.text("deadLetterQueue")) || fits(ofPattern.text("expiryQueue")));
+        return !modelDestinationName.isTopic()
+                && (fits(ofPattern.text("deadLetterQueue")) || fits(ofPattern.text("expiryQueue")));
     }
 
     private boolean fits(String template) {

@@ -2,7 +2,7 @@ package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ final class ModelDispatchRules {
     }
 
     /** The ready copy that a delivery is of; null if there is none. */
-    ModelMessageCopy find(ModelConsumer consumer, ModelTestObservedDelivery delivery) {
+    ModelMessageCopy find(ModelConsumer consumer, ObservedDelivery delivery) {
         return indexOf(consumer).find(delivery);
     }
 
@@ -42,8 +42,9 @@ final class ModelDispatchRules {
      *
      * @param isAlone whether no other consumer of the source had credit in this step
      */
-    void deliver(ModelConsumer consumer, ModelMessageCopy copy, ModelTestObservedDelivery delivery, boolean isAlone) {
-        Supplier<String> details = () -> delivery + " to " + consumer + topology.describe(consumer.source.modelDestinationName);
+    void deliver(ModelConsumer consumer, ModelMessageCopy copy, ObservedDelivery delivery, boolean isAlone) {
+        Supplier<String> details =
+                () -> delivery + " to " + consumer + topology.describe(consumer.source.modelDestinationName);
         checkContent(copy, delivery);
         ModelViolation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
         ModelViolation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
@@ -69,10 +70,10 @@ final class ModelDispatchRules {
         indexOf(consumer).onDelivered(copy);
     }
 
-    static void checkContent(ModelMessageCopy copy, ModelTestObservedDelivery delivery) {
+    static void checkContent(ModelMessageCopy copy, ObservedDelivery delivery) {
         ModelMessage message = copy.message();
-        ModelTestObservedDelivery.Headers headers = new ModelTestObservedDelivery.Headers(
-                message.isPersistent(), message.priority(), message.expirationMs() != 0);
+        ObservedDelivery.Headers headers =
+                new ObservedDelivery.Headers(message.isPersistent(), message.priority(), message.expirationMs() != 0);
         boolean isInquiry = delivery.properties().containsKey("JMS_Epona_Xid");
         ModelViolation.unless(
                 message.destination().equals(delivery.destination())

@@ -1,7 +1,7 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.Comparator;
 
 /** A message in one queue or subscription. */
@@ -34,7 +34,7 @@ public final class ModelMessageCopy {
     /** Null unless it is delivered. */
     ModelConsumer holder;
 
-    ModelTestObservedDelivery delivery;
+    ObservedDelivery delivery;
 
     enum State {
         READY,
@@ -62,7 +62,7 @@ public final class ModelMessageCopy {
     }
 
     /** Null unless it is delivered. */
-    public ModelTestObservedDelivery delivery() {
+    public ObservedDelivery delivery() {
         return delivery;
     }
 
@@ -89,7 +89,7 @@ public final class ModelMessageCopy {
     }
 
     /** Whether a delivery looks like this copy; other copies of the same message may look the same. */
-    boolean matches(ModelTestObservedDelivery seen) {
+    boolean matches(ObservedDelivery seen) {
         return message().id().equals(seen.id())
                 && arrival.cause.equals(seen.deadLetterCause())
                 && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);

@@ -58,7 +58,8 @@ public final class ModelQueue {
     }
 
     public boolean isDurable() {
-        return !modelDestinationName.isTemporary() && (spec == null || spec.kind().isDurable());
+        return !modelDestinationName.isTemporary()
+                && (spec == null || spec.kind().isDurable());
     }
 
     /** Client id and name of a subscription, with a slash between them. */
@@ -72,12 +73,18 @@ public final class ModelQueue {
 
     /** Whether it gets what is sent to a destination. The test's patterns have their wildcard at the end. */
     boolean covers(ModelDestinationName destination) {
-        if (!modelDestinationName.isPattern() || !destination.isTopic() || destination.isTemporary() || destination.isPattern()) {
+        if (!modelDestinationName.isPattern()
+                || !destination.isTopic()
+                || destination.isTemporary()
+                || destination.isPattern()) {
             return modelDestinationName.equals(destination);
         }
-        String prefix = modelDestinationName.name().substring(0, modelDestinationName.name().length() - 1);
+        String prefix = modelDestinationName
+                .name()
+                .substring(0, modelDestinationName.name().length() - 1);
         return destination.name().startsWith(prefix)
-                && (modelDestinationName.name().endsWith("#") || destination.name().indexOf('.', prefix.length()) < 0);
+                && (modelDestinationName.name().endsWith("#")
+                        || destination.name().indexOf('.', prefix.length()) < 0);
     }
 
     /** @param sender null for the broker */

@@ -1,6 +1,6 @@
 package io.epona.testing.model;
 
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ final class ModelQueueIndex {
     }
 
     /** The ready copy that a delivery is of; null if there is none. */
-    ModelMessageCopy find(ModelTestObservedDelivery delivery) {
+    ModelMessageCopy find(ObservedDelivery delivery) {
         ModelMessageCopy found = null;
         for (ModelMessageCopy copy : readyById.getOrDefault(delivery.id(), List.of())) {
             if (copy.matches(delivery)) {

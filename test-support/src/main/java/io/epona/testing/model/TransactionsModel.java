@@ -76,7 +76,8 @@ public final class TransactionsModel {
     public boolean isDoomed(ModelSessionId session) {
         return sends(session).stream()
                 .filter(send -> !send.message().destination().isTemporary())
-                .anyMatch(send -> send.target() == null || topology.find(send.target().modelDestinationName) != send.target());
+                .anyMatch(send ->
+                        send.target() == null || topology.find(send.target().modelDestinationName) != send.target());
     }
 
     /** Whether the message is for a temporary destination that is gone. The broker may drop it before the commit. */

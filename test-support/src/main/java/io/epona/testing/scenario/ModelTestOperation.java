@@ -1,6 +1,6 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,12 +11,12 @@ import java.util.SplittableRandom;
  * One step of a run. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of a run can be
  * run, too.
  */
-record ModelTestOperation(ModelTestOperationKind kind, long seed) {
+record ModelTestOperation(OperationKind kind, long seed) {
     /** Draws the operations of a run. Each run favours some kinds over others. */
-    static List<ModelTestOperation> draw(ModelTestBrokerSetup setup, SplittableRandom random, int operationCount) {
+    static List<ModelTestOperation> draw(BrokerSetup setup, SplittableRandom random, int operationCount) {
         List<ModelTestOperation> operations = new ArrayList<>();
-        List<ModelTestOperationKind> lots = new ArrayList<>();
-        for (ModelTestOperationKind kind : ModelTestOperationKind.values()) {
+        List<OperationKind> lots = new ArrayList<>();
+        for (OperationKind kind : OperationKind.values()) {
             lots.addAll(Collections.nCopies(kind.weight(setup.features()) * random.nextInt(1, 4), kind));
         }
         // Each operation of these takes many times as long.
@@ -24,8 +24,8 @@ record ModelTestOperation(ModelTestOperationKind kind, long seed) {
                 ? operationCount / 3
                 : operationCount;
         // Later on, messages that wait mostly keep the log longer than the retention does.
-        if (ModelTestOperationKind.OUTGROW_RETENTION.weight(setup.features()) > 0 && random.nextInt(3) > 0) {
-            operations.add(new ModelTestOperation(ModelTestOperationKind.OUTGROW_RETENTION, random.nextLong()));
+        if (OperationKind.OUTGROW_RETENTION.weight(setup.features()) > 0 && random.nextInt(3) > 0) {
+            operations.add(new ModelTestOperation(OperationKind.OUTGROW_RETENTION, random.nextLong()));
         }
         while (operations.size() < count) {
             operations.add(new ModelTestOperation(lots.get(random.nextInt(lots.size())), random.nextLong()));

@@ -1,7 +1,7 @@
 package io.epona.testing.scenario;
 
-import io.epona.testing.driver.ModelTestBrokerDriver;
-import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.InconclusiveModelTestException;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class ModelTestRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ModelTestRunner.class);
 
-    private final Function<ModelTestBrokerSetup, ModelTestBrokerDriver> drivers;
+    private final Function<BrokerSetup, BrokerDriver> drivers;
     private final Set<ModelTestFeature> supported;
     private final int operationCount;
     private final int shrinkRuns;
@@ -31,7 +31,7 @@ public final class ModelTestRunner {
      * @param shrinkRuns how many runs may be spent on shortening one that fails
      */
     public ModelTestRunner(
-            Function<ModelTestBrokerSetup, ModelTestBrokerDriver> drivers,
+            Function<BrokerSetup, BrokerDriver> drivers,
             Set<ModelTestFeature> supported,
             int operationCount,
             int shrinkRuns) {
@@ -86,7 +86,7 @@ public final class ModelTestRunner {
     /** @throws AssertionError if the broker departs from the model */
     public void run(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        ModelTestFeatureSelection features = new ModelTestFeatureSelection(seed, supported, random);
+        FeatureSelection features = new FeatureSelection(seed, supported, random);
         List<ModelTestOperation> operations = ModelTestOperation.draw(features.setup(), random, operationCount);
         Outcome outcome = run(features, operations);
         if (outcome.cause() != null) {
@@ -101,16 +101,16 @@ public final class ModelTestRunner {
     /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
     public List<String> trace(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        ModelTestFeatureSelection features = new ModelTestFeatureSelection(seed, supported, random);
+        FeatureSelection features = new FeatureSelection(seed, supported, random);
         List<ModelTestOperation> operations = ModelTestOperation.draw(features.setup(), random, operationCount);
         return run(features, operations).trace();
     }
 
-    private Outcome run(ModelTestFeatureSelection features, List<ModelTestOperation> operations) {
+    private Outcome run(FeatureSelection features, List<ModelTestOperation> operations) {
         List<String> trace = new ArrayList<>();
         int doneCount = 0;
-        try (ModelTestBrokerDriver driver = drivers.apply(features.setup())) {
-            ModelTestRunContext run = new ModelTestRunContext(features, driver, trace);
+        try (BrokerDriver driver = drivers.apply(features.setup())) {
+            RunContext run = new RunContext(features, driver, trace);
             for (ModelTestOperation operation : operations) {
                 doneCount++;
                 run.begin(operation.seed());
@@ -121,7 +121,7 @@ public final class ModelTestRunner {
                 }
             }
             run.begin(features.setup().seed());
-            ModelTestDrainCheck.run(run);
+            DrainCheck.run(run);
             return new Outcome(trace, doneCount, null);
         } catch (InconclusiveModelTestException e) {
             inconclusiveCount++;
@@ -132,7 +132,7 @@ public final class ModelTestRunner {
     }
 
     /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
-    private Outcome shrink(ModelTestFeatureSelection features, List<ModelTestOperation> all, Outcome failure) {
+    private Outcome shrink(FeatureSelection features, List<ModelTestOperation> all, Outcome failure) {
         Outcome shortest = failure;
         List<ModelTestOperation> operations = all.subList(0, failure.doneCount());
         int runsLeft = shrinkRuns;

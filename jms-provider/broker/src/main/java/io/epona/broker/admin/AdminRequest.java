@@ -1,11 +1,11 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.session.RequestFailureGuard;
 import io.epona.broker.session.ResponseSender;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;

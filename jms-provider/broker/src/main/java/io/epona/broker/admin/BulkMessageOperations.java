@@ -1,12 +1,11 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.ExpiredMessageHandler;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -15,11 +14,12 @@ import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
@@ -102,7 +102,10 @@ public final class BulkMessageOperations {
                 ? state.router().lastNumber()
                 : bulkRequest.cursor().lastMessage();
         QueueIterator iterator = new QueueIterator(
-                queue, last, bulkRequest.cursor().priority(), bulkRequest.cursor().afterMessage());
+                queue,
+                last,
+                bulkRequest.cursor().priority(),
+                bulkRequest.cursor().afterMessage());
         request.whenDurable(() -> {
             enqueue(queue, bulkRequest.isForced(), () -> {
                 if (request.isAwaited()) {
@@ -149,7 +152,8 @@ public final class BulkMessageOperations {
         try {
             requireStillThere(queue);
             int limit = Math.min(MAX_MESSAGES, bulkRequest.limit());
-            request.check(() -> find(iterator, selector, limit, bulkRequest.target() != null, bulkRequest.isOfDelayed()));
+            request.check(
+                    () -> find(iterator, selector, limit, bulkRequest.target() != null, bulkRequest.isOfDelayed()));
             if (bulkRequest.isOfDelayed()) {
                 amendHistory(queue, bulkRequest.dueMs() < 0 ? MessageHistoryMetadata.CANCELLED : bulkRequest.dueMs());
             }
@@ -179,7 +183,8 @@ public final class BulkMessageOperations {
         if (source.isTopic()) {
             authorizer.auditSubscription("purged", source, count);
         } else if (bulkRequest.isOfDelayed()) {
-            authorizer.audit(bulkRequest.dueMs() < 0 ? "cancelled" : "rescheduled", "destination", queue, "messages", count);
+            authorizer.audit(
+                    bulkRequest.dueMs() < 0 ? "cancelled" : "rescheduled", "destination", queue, "messages", count);
         } else if (bulkRequest.target() == null) {
             authorizer.audit("purged", "destination", queue, "messages", count);
         } else {
@@ -200,7 +205,8 @@ public final class BulkMessageOperations {
     }
 
     /** Collects the messages first, because the queue must not change during iteration. */
-    private void find(QueueIterator iterator, MessageSelector selector, int limit, boolean isMove, boolean isOfDelayed) {
+    private void find(
+            QueueIterator iterator, MessageSelector selector, int limit, boolean isMove, boolean isOfDelayed) {
         foundChunks.clear();
         foundIndexes.clear();
         skippedCount = 0;

@@ -1,14 +1,14 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.security.access.AccessControl;
-import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;

@@ -1,8 +1,8 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;

@@ -1,19 +1,19 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
-import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 

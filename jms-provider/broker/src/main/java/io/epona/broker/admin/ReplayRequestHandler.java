@@ -1,18 +1,18 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;

@@ -26,7 +26,8 @@ final class ResumableReplayName {
         isEmpty = name.isEmpty();
         // A target that was deleted and recreated has a new number, and none of the messages replayed earlier.
         int target = state.destinations().findQueue(parameters.target()).number();
-        String whole = String.join("\0", name, parameters.source().toString(), parameters.selector(), Integer.toString(target));
+        String whole = String.join(
+                "\0", name, parameters.source().toString(), parameters.selector(), Integer.toString(target));
         producer = RANGE
                 | UUID.nameUUIDFromBytes(whole.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits() & RANGE - 1;
     }

@@ -1,13 +1,13 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.schedule.CronExpression;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;

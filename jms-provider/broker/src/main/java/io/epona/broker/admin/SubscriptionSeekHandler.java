@@ -1,19 +1,19 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.history.search.StoredMessageSearch;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.storage.index.MessageIndexQuery;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.history.search.StoredMessageSearch;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.index.MessageIndexQuery;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalFailedException;
@@ -121,7 +121,12 @@ public final class SubscriptionSeekHandler {
             try {
                 search = search == null
                         ? new StoredMessageSearch(
-                                journal, state.history(), after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
+                                journal,
+                                state.history(),
+                                after,
+                                0,
+                                MessageIndexQuery.messageId(messageId),
+                                this::mayHaveIt)
                         : search;
                 boolean isFound = !search.isLost() && find();
                 taskCount += search.isInRuns() ? 0 : 1;
@@ -205,7 +210,8 @@ public final class SubscriptionSeekHandler {
         }
         List<DurableSubscription> found = destinations.subscriptions().stream()
                 .filter(durableSubscription -> durableSubscription.key().name().equals(name))
-                .filter(durableSubscription -> clientId.isEmpty() || durableSubscription.key().clientId().equals(clientId))
+                .filter(durableSubscription -> clientId.isEmpty()
+                        || durableSubscription.key().clientId().equals(clientId))
                 .toList();
         if (found.size() == 1) {
             return found.get(0);

@@ -1,20 +1,24 @@
 package io.epona.broker.core;
 
-import io.epona.broker.security.access.AccessControl;
-import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.admin.BrokerControlHandler;
 import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
 import io.epona.broker.admin.DestinationAdminHandler;
 import io.epona.broker.admin.DestinationDeleter;
 import io.epona.broker.admin.ReplayRequestHandler;
-import io.epona.broker.admin.report.ReportRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.admin.metrics.MetricsHistoryReport;
+import io.epona.broker.admin.metrics.MetricsHistorySampler;
+import io.epona.broker.admin.report.ReportRequestHandler;
+import io.epona.broker.core.inbound.AdminRequestDecoder;
+import io.epona.broker.core.inbound.ClientRequestDecoder;
+import io.epona.broker.core.inbound.ClientSocketHandler;
+import io.epona.broker.core.inbound.ConnectionAcceptor;
+import io.epona.broker.core.inbound.XaRequestDecoder;
+import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
 import io.epona.broker.destination.delivery.DeadLetterMover;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
@@ -26,36 +30,28 @@ import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.backlog.BacklogIndexRegistry;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.core.inbound.AdminRequestDecoder;
-import io.epona.broker.core.inbound.ClientRequestDecoder;
-import io.epona.broker.core.inbound.ClientSocketHandler;
-import io.epona.broker.core.inbound.ConnectionAcceptor;
-import io.epona.broker.core.inbound.XaRequestDecoder;
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.recovery.integrity.DamagedMessageQuarantine;
-import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
-import io.epona.broker.admin.metrics.MetricsHistoryReport;
-import io.epona.broker.admin.metrics.MetricsHistorySampler;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.history.retention.DestinationRetention;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.recovery.BrokerConsistencyCheck;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.recovery.compaction.BrokerStateCheckpointer;
+import io.epona.broker.recovery.ConsistencyCheck;
+import io.epona.broker.recovery.compaction.Checkpointer;
 import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.recovery.compaction.JournalRetention;
+import io.epona.broker.recovery.integrity.DamagedMessageQuarantine;
+import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.history.retention.DestinationRetention;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
-import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.session.BrokerSessionFactory;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
@@ -63,10 +59,14 @@ import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.XaRequestExecutor;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournaledState;
-import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;
@@ -97,7 +97,7 @@ import org.agrona.concurrent.EpochClock;
 public final class BrokerCore {
     private static final long STOP_PAUSE_NS = 100_000;
 
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final Journal journal;
@@ -114,8 +114,8 @@ public final class BrokerCore {
     private final TemporaryDestinationHandler temporaryRequests;
     private final ConnectionAcceptor acceptor;
     private final ConnectionRegistry connections;
-    private final BrokerStateCheckpointer checkpoints;
-    private final BrokerConsistencyCheck check;
+    private final Checkpointer checkpoints;
+    private final ConsistencyCheck check;
     private final DamagedMessageQuarantine quarantine;
     private final CronScheduler scheduler;
     private final MetricsHistorySampler metrics;
@@ -129,7 +129,7 @@ public final class BrokerCore {
      *
      * @throws JournalOpenException if the journal cannot be opened
      */
-    public BrokerCore(BrokerCoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
+    public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
         this.settings = settings;
         this.loop = loop;
@@ -149,8 +149,8 @@ public final class BrokerCore {
                 journal, state.destinations(), state.router(), removal, throttle, statistics, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
         RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
-        this.deliveries =
-                new DeliveryScheduler(indexedJournal, clock, policies, removal, expiry, redelivery, statistics, reader, state.origins());
+        this.deliveries = new DeliveryScheduler(
+                indexedJournal, clock, policies, removal, expiry, redelivery, statistics, reader, state.origins());
         BacklogIndexRegistry backlogs = state.destinations().sendDestinations().backlogs();
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
@@ -173,10 +173,10 @@ public final class BrokerCore {
         this.acceptor = acceptor(requests(policies));
         List<JournaledState> recorded = journaledParts();
 
-        this.checkpoints = new BrokerStateCheckpointer(journal, state, recorded, recovery);
-        this.quarantine =
-                new DamagedMessageQuarantine(state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
-        this.check = new BrokerConsistencyCheck(state, journal, recovery.unknownQueues());
+        this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
+        this.quarantine = new DamagedMessageQuarantine(
+                state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
+        this.check = new ConsistencyCheck(state, journal, recovery.unknownQueues());
         this.dutyCycle = new DutyCycle(
                 loop,
                 state,

@@ -3,8 +3,8 @@ package io.epona.broker.core;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -19,7 +19,7 @@ import java.util.Queue;
 final class ClientResumeGracePeriod {
     private static final AsyncLogger LOGGER = AsyncLogger.of(ClientResumeGracePeriod.class);
 
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
@@ -27,7 +27,7 @@ final class ClientResumeGracePeriod {
     private final Queue<MessageQueue> queues = new ArrayDeque<>();
 
     ClientResumeGracePeriod(
-            BrokerCoreSettings settings, BrokerEventLoop loop, BrokerState state, ConnectionRegistry connections) {
+            CoreSettings settings, BrokerEventLoop loop, BrokerState state, ConnectionRegistry connections) {
         this.settings = settings;
         this.loop = loop;
         this.effects = state.effects();

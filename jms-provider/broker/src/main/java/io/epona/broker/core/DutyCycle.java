@@ -12,8 +12,8 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.outbound.GroupCommitDelay;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.journal.Journal;
 import java.util.function.LongSupplier;
 

@@ -2,8 +2,8 @@ package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationHeapEstimator;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.storage.memory.HeapBudget;
 
 /**
  * Counts everything that is charged to the heap budget. Delivery traces and XA outcomes have their own bounds. Event

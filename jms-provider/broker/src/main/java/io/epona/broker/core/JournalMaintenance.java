@@ -1,32 +1,32 @@
 package io.epona.broker.core;
 
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.recovery.compaction.BrokerStateCheckpointer;
-import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.history.retention.DestinationRetention;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.recovery.compaction.Checkpointer;
+import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.storage.index.IndexedJournal;
 
 /** Indexes, compacts and checkpoints the journal, a bounded amount in each duty cycle. Event loop only. */
 final class JournalMaintenance {
     private static final int UPKEEP_PAUSE_MS = 1;
 
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final IndexedJournal journal;
     private final DestinationRetention retention;
     private final JournalCompactor compactor;
-    private final BrokerStateCheckpointer checkpoints;
+    private final Checkpointer checkpoints;
     private final ClientResumeGracePeriod gracePeriod;
     private boolean isUpkeepScheduled;
 
     JournalMaintenance(
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             BrokerEventLoop loop,
             IndexedJournal journal,
             DestinationRetention retention,
             JournalCompactor compactor,
-            BrokerStateCheckpointer checkpoints,
+            Checkpointer checkpoints,
             ClientResumeGracePeriod gracePeriod) {
         this.settings = settings;
         this.loop = loop;

@@ -4,8 +4,8 @@ import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueHeapEstimator;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.storage.memory.HeapBudget.Tally;
 import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.storage.memory.HeapBudget.Tally;
 
 /** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */
 public final class DestinationHeapEstimator {

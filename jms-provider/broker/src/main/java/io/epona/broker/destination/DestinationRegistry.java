@@ -173,7 +173,9 @@ public final class DestinationRegistry {
                 throw new RequestRejectedException(
                         ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + name);
             }
-            destination = isQueue ? sendDestinations.of(queue(name, authorizer)) : sendDestinations.of(topic(name, authorizer));
+            destination = isQueue
+                    ? sendDestinations.of(queue(name, authorizer))
+                    : sendDestinations.of(topic(name, authorizer));
         }
         return destination;
     }
@@ -209,7 +211,8 @@ public final class DestinationRegistry {
             return known;
         }
         List<String> clientIds = subscriptions.values().stream()
-                .filter(durableSubscription -> durableSubscription.key().name().equals(key.name()) && isVisible.test(durableSubscription.topic()))
+                .filter(durableSubscription -> durableSubscription.key().name().equals(key.name())
+                        && isVisible.test(durableSubscription.topic()))
                 .map(durableSubscription -> '"' + durableSubscription.key().clientId() + '"')
                 .limit(SUGGESTED_CLIENT_IDS)
                 .toList();

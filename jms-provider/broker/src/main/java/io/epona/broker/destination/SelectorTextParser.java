@@ -1,8 +1,8 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.message.selector.SelectorSyntaxException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;

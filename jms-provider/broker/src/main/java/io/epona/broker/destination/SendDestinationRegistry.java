@@ -114,8 +114,8 @@ public final class SendDestinationRegistry {
     void applyPolicies(SendDestination destination) {
         DestinationLimits limits = policies.limits(destination.nameText(), !destination.isQueue());
         DestinationProperties properties = policies.properties(destination.nameText(), !destination.isQueue());
-        destination.setRetained(
-                policies.retention(destination.nameText(), !destination.isQueue()).isAny());
+        destination.setRetained(policies.retention(destination.nameText(), !destination.isQueue())
+                .isAny());
         DestinationSendGate former = destination.sendGate();
         boolean isFree = !limits.isAny() && !properties.isPausedForSenders();
         destination.setSendGate(isFree ? null : new DestinationSendGate(this, destination, limits, properties));

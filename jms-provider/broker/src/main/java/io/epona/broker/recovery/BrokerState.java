@@ -1,26 +1,26 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.RelocationOrigins;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SendDestinationRegistry;
-import io.epona.broker.storage.archive.HistoryGaps;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.SparseChunkCompactor;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.destination.schedule.CronScheduleRegistry;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.storage.archive.HistoryGaps;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
@@ -52,7 +52,7 @@ public record BrokerState(
      * @param deadlines the timers for messages
      */
     public static BrokerState empty(
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             DestinationPolicyResolver policies,
             DeadlineHeap<QueueEntryChunk> deadlines,
             Consumer<MessageQueue> onWork,

@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.effects.BranchAcknowledgedDecoder;
 import io.epona.broker.effects.BranchCompletedDecoder;
 import io.epona.broker.effects.BranchForgottenDecoder;
@@ -12,14 +12,14 @@ import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.storage.effect.ConnectionId;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.StoredXid;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
-import io.epona.broker.transaction.XaBranchWork;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;

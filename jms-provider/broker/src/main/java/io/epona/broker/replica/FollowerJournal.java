@@ -91,7 +91,8 @@ final class FollowerJournal {
         LastCommittedJournalBatch own = progress.head();
         boolean isContinued = header == null
                 ? own.clusterId() == 0
-                : header.previousHash() == own.hash() && (own.clusterId() == 0 || own.clusterId() == header.clusterId());
+                : header.previousHash() == own.hash()
+                        && (own.clusterId() == 0 || own.clusterId() == header.clusterId());
         if (!isContinued) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,

@@ -188,7 +188,8 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
                 throw new JournalOpenException("node closes its files to resync", null);
             }
             broker = listener;
-            leaderJournal = new ReplicatingLeaderJournal(newStandby, electedTerm, consensus, clock, listener, this::release);
+            leaderJournal =
+                    new ReplicatingLeaderJournal(newStandby, electedTerm, consensus, clock, listener, this::release);
             return leaderJournal;
         } catch (IOException e) {
             throw cannotJoin(e);
@@ -316,7 +317,10 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     public synchronized long syncedLogPosition() {
         boolean isThere = leaderJournal != null || follower != null;
         if (isThere
-                && (leaderJournal != null ? leaderJournal.syncedPosition() : follower.journal().syncedPosition()) >= snapshotEnd) {
+                && (leaderJournal != null
+                                ? leaderJournal.syncedPosition()
+                                : follower.journal().syncedPosition())
+                        >= snapshotEnd) {
             syncedLogPosition = snapshotLogPosition;
         }
         return syncedLogPosition;

@@ -155,7 +155,10 @@ final class ReplicatingLeaderJournal implements Journal {
         progress.complete(
                 new JournalEffectSink(journal),
                 new LastCommittedJournalBatch(
-                        batchId, logPosition, header == null ? 0 : header.clusterId(), header == null ? 0 : header.hash()));
+                        batchId,
+                        logPosition,
+                        header == null ? 0 : header.clusterId(),
+                        header == null ? 0 : header.hash()));
         sealedPosition = journal.seal();
         proposed.add(new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition()));
         consensus.propose(batchId, content.bytes());

@@ -26,7 +26,8 @@ final class ReplicationBatchCommitRecord {
     /** Appends the record and returns its position. */
     long write(EffectSink sink, LastCommittedJournalBatch lastCommitted) {
         // Until the cluster has an id, a resync may copy this record to a node of any release.
-        int version = lastCommitted.clusterId() == 0 ? EffectsSchemaVersions.BASELINE : ReplicationBatchHeader.SINCE_VERSION;
+        int version =
+                lastCommitted.clusterId() == 0 ? EffectsSchemaVersions.BASELINE : ReplicationBatchHeader.SINCE_VERSION;
         MutableDirectBuffer buffer = sink.claim(TYPE, version, LENGTH);
         encoder.wrapAndApplyHeader(buffer, sink.claimOffset(), headerEncoder)
                 .term(lastCommitted.batchId().term())

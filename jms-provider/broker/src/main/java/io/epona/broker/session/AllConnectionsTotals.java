@@ -1,11 +1,11 @@
 package io.epona.broker.session;
 
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.HeapBudget.Use;
-import io.epona.broker.runtime.ObjectSizeEstimates;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import java.util.concurrent.TimeUnit;

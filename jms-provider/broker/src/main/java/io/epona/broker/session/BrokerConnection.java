@@ -1,13 +1,13 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.Permission;
@@ -33,7 +33,7 @@ public final class BrokerConnection {
     private final CurrentConnectionSocket socket;
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
     private final ConsumedQueueRecorder consumedQueues;
-    private final BrokerConsumerRegistry consumers;
+    private final ConsumerRegistry consumers;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
     private final int number;
@@ -65,7 +65,7 @@ public final class BrokerConnection {
         this.consumedQueues = consumedQueues;
         this.totals = totals;
         this.sessionFactory = sessionFactory;
-        this.consumers = new BrokerConsumerRegistry(this, totals, consumedQueues);
+        this.consumers = new ConsumerRegistry(this, totals, consumedQueues);
     }
 
     /** Sets the version that was negotiated on the current socket. */
@@ -135,7 +135,7 @@ public final class BrokerConnection {
         return sessions.values();
     }
 
-    public BrokerConsumerRegistry consumers() {
+    public ConsumerRegistry consumers() {
         return consumers;
     }
 
@@ -244,10 +244,9 @@ public final class BrokerConnection {
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
-            if (sessions.size() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
+            if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
                 throw new ProtocolViolationException(
-                        ErrorCode.PROTOCOL_VIOLATION,
-                        "too many sessions: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
+                        ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
             }
             admit(ObjectSizeEstimates.SESSION);
             session = sessionFactory.create(this, number, producerId);

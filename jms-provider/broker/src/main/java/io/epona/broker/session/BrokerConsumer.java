@@ -1,13 +1,12 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
-import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.message.queue.ConsumerDeliverySender;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.MessageReclaimResult;
@@ -16,9 +15,10 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
-import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.Protocol;
@@ -131,7 +131,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             QueueEntryFilter filter) {
         static ConsumerSource of(NonDurableSubscription subscription) {
             return new ConsumerSource(
-                    subscription.queue(), subscription, subscription.definition().selector(), null);
+                    subscription.queue(),
+                    subscription,
+                    subscription.definition().selector(),
+                    null);
         }
     }
 
@@ -409,7 +412,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     @Override
     public boolean admits(QueueEntryChunk chunk, int index) {
         int length = chunk.length(index);
-        if (length <= Protocol.LARGE_FRAME_LENGTH || connection.clientSocket().admitsLarge(chunk.number(index), length)) {
+        if (length <= Protocol.LARGE_FRAME_LENGTH
+                || connection.clientSocket().admitsLarge(chunk.number(index), length)) {
             return true;
         }
         refusedGeneration = generation;

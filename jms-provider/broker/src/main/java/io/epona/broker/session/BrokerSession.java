@@ -6,8 +6,8 @@ import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
-import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaParticipantSession;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.function.Consumer;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /**
  * The broker's side of a JMS session: its producer identity, consumers and open transaction. Event loop only.
  *
- * <p>Sends go through {@link BrokerSendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
+ * <p>Sends go through {@link SendPipeline}, commits through {@link LocalTransactionCommitter} and acknowledgements
  * through {@link SessionAcknowledger}. {@link SessionConfirmationSender} reports their outcomes to the client.
  */
 public final class BrokerSession implements XaParticipantSession {
@@ -28,7 +28,7 @@ public final class BrokerSession implements XaParticipantSession {
     private final BlockedSendQueue blocked;
     private final SessionConfirmationSender confirmer;
     private final SessionAcknowledger acknowledger;
-    private final BrokerSendPipeline sendPipeline;
+    private final SendPipeline sendPipeline;
     private final LocalTransactionCommitter committer;
 
     private XaBranchAssociations.XaAssociation association;
@@ -43,7 +43,7 @@ public final class BrokerSession implements XaParticipantSession {
             BlockedSendQueue blocked,
             SessionConfirmationSender confirmer,
             SessionAcknowledger acknowledger,
-            BrokerSendPipeline sendPipeline,
+            SendPipeline sendPipeline,
             LocalTransactionCommitter committer) {
         this.sender = sender;
         this.branches = branches;
@@ -67,7 +67,7 @@ public final class BrokerSession implements XaParticipantSession {
         return producerId;
     }
 
-    public BrokerSendPipeline sendPipeline() {
+    public SendPipeline sendPipeline() {
         return sendPipeline;
     }
 

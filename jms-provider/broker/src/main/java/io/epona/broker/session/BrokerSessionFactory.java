@@ -5,8 +5,8 @@ import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.destination.flow.SendCapacityCheck;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.transaction.TransactionSendBuffer;
@@ -61,7 +61,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
         SessionAcknowledger acknowledger =
                 new SessionAcknowledger(connection.consumers(), confirmer, effects, deliveries.removal());
         SendCapacityCheck capacity = new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged);
-        BrokerSendPipeline sendPipeline = new BrokerSendPipeline(
+        SendPipeline sendPipeline = new SendPipeline(
                 connection.sender(),
                 connection.authorizer(),
                 transaction,

@@ -1,16 +1,16 @@
 package io.epona.broker.session;
 
-import io.epona.broker.security.access.AccessControl;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.runtime.report.ReportAuthorizer;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.runtime.report.ReportAuthorizer;
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;

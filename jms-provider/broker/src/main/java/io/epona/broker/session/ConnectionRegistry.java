@@ -1,19 +1,19 @@
 package io.epona.broker.session;
 
-import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.users.User;
 import io.epona.logging.AsyncLogger;
@@ -39,7 +39,7 @@ public final class ConnectionRegistry implements JournaledState {
     /** The approximate size of a consumer's attachment record. */
     private static final int RECORD_LENGTH = 48;
 
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -57,7 +57,7 @@ public final class ConnectionRegistry implements JournaledState {
     private int lastNumber;
 
     public ConnectionRegistry(
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             AccessControl access,
             BrokerEventLoop loop,
             EpochClock clock,
@@ -207,7 +207,11 @@ public final class ConnectionRegistry implements JournaledState {
             return;
         }
         int graceMs = settings.resumeGraceMs();
-        LOGGER.info("connection lost: client={} peer={} graceMs={}", connection.name(), clientSocket.remoteAddress(), graceMs);
+        LOGGER.info(
+                "connection lost: client={} peer={} graceMs={}",
+                connection.name(),
+                clientSocket.remoteAddress(),
+                graceMs);
         graceTimers.put(connection, loop.schedule(graceMs, () -> abandon(connection)));
     }
 

@@ -1,8 +1,5 @@
 package io.epona.broker.session;
 
-import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
@@ -10,15 +7,18 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.users.Permission;
@@ -265,9 +265,9 @@ public final class ConsumerRequestHandler {
      */
     private static void admitConsumer(BrokerConnection connection, boolean isOfTopic, String selector)
             throws RequestRejectedException {
-        if (connection.consumers().count() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
+        if (connection.consumers().count() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new ProtocolViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
+                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
         }
         connection.admit(ObjectSizeEstimates.CONSUMER
                 + ObjectSizeEstimates.ofSelector(selector)

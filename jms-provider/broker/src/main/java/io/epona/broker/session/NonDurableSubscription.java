@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
-import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import java.util.LinkedHashSet;

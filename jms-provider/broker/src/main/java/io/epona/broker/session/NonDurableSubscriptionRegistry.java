@@ -1,19 +1,19 @@
 package io.epona.broker.session;
 
-import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
@@ -77,7 +77,8 @@ final class NonDurableSubscriptionRegistry {
             MessageHistoryReader historyReader = catchUps.openHistory(topic, selector, from);
             SubscriptionDefinition definition = new SubscriptionDefinition(topic, selector, true, false);
             QueueName name = QueueName.ofSubscription(topic.name(), key.clientId(), key.name());
-            known = add(name, definition, new SubscriptionFilter(selector, null), historyReader, () -> shared.remove(key));
+            known = add(
+                    name, definition, new SubscriptionFilter(selector, null), historyReader, () -> shared.remove(key));
             shared.put(key, known);
         } else if (!known.definition().isSame(topic.name(), SelectorTextParser.text(selector), false)) {
             throw new RequestRejectedException(

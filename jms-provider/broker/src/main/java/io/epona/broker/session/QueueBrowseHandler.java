@@ -1,18 +1,18 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueScanBudget;
-import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;

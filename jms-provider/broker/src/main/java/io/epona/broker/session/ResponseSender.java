@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;

@@ -14,14 +14,14 @@ import java.util.Collection;
 /** Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop only. */
 public final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
     private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
-    private final BrokerConsumerRegistry connectionConsumers;
+    private final ConsumerRegistry connectionConsumers;
     private final SessionConfirmationSender confirmer;
     private final JournalEffectWriter effects;
     private final MessageRemover removal;
     private final LongArrayList removed = new LongArrayList();
 
     SessionAcknowledger(
-            BrokerConsumerRegistry connectionConsumers,
+            ConsumerRegistry connectionConsumers,
             SessionConfirmationSender confirmer,
             JournalEffectWriter effects,
             MessageRemover removal) {

@@ -1,11 +1,11 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.policy.DestinationNameValidator;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
@@ -25,10 +25,10 @@ public final class TemporaryDestinationHandler {
     }
 
     public void create(BrokerConnection connection, String name, boolean isQueue) throws RequestRejectedException {
-        if (connection.temporaries().size() >= BrokerCoreSettings.MAX_PER_CONNECTION) {
+        if (connection.temporaries().size() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    "too many temporary destinations: limit=" + BrokerCoreSettings.MAX_PER_CONNECTION);
+                    "too many temporary destinations: limit=" + CoreSettings.MAX_PER_CONNECTION);
         }
         DestinationNameValidator.check(name);
         if (all().find(name, isQueue) == null) {

@@ -1,10 +1,10 @@
 package io.epona.broker.session;
 
 import io.epona.broker.effects.BranchOutcome;
-import io.epona.broker.session.outbound.BranchListingRow;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.outbound.BranchListingRow;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;

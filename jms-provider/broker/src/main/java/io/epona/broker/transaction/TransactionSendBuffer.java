@@ -1,19 +1,19 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget.Use;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.broker.transaction.large.LargeTransactionStore;
-import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.SendDestination;
-import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.storage.memory.HeapBudget.Use;
-import io.epona.broker.runtime.ObjectSizeEstimates;
-import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -59,7 +59,7 @@ public final class TransactionSendBuffer {
     private String failureText = "";
 
     public TransactionSendBuffer(
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             InMemoryMessageStore memory,
             SentMessageRouter router,
             LargeTransactionStore largeStore,
@@ -99,7 +99,8 @@ public final class TransactionSendBuffer {
 
     /** Selectors are evaluated an extra time only when assuming that all match would matter to the heap budget. */
     private int queueCount(SendDestination destination, StoredMessage message) {
-        boolean isExact = destination.isSelective() && fanOutBytes > throttle.heap().limit() / EXACT_FAN_OUT_PARTS;
+        boolean isExact =
+                destination.isSelective() && fanOutBytes > throttle.heap().limit() / EXACT_FAN_OUT_PARTS;
         return (isExact ? destination.selected(message, null, new ArrayList<>()) : destination.queues()).size();
     }
 

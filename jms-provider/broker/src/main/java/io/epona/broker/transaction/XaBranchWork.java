@@ -1,19 +1,19 @@
 package io.epona.broker.transaction;
 
-import io.epona.broker.transaction.large.LargeTransaction;
-import io.epona.broker.transaction.large.LargeTransactionStore;
-import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -159,7 +159,9 @@ public final class XaBranchWork {
     public DestinationSendGate closedGate() {
         Set<SendDestination> targets = new LinkedHashSet<>();
         sends.forEach(send -> targets.add(send.sendDestination()));
-        spilledSends.forEach(spilled -> spilled.transaction().parts().forEach(destinationSends -> targets.add(destinationSends.sendDestination())));
+        spilledSends.forEach(spilled -> spilled.transaction()
+                .parts()
+                .forEach(destinationSends -> targets.add(destinationSends.sendDestination())));
         targets.remove(null);
         return DestinationSendGate.firstClosed(targets, consumed::containsKey);
     }

@@ -27,7 +27,11 @@ public final class Users {
 
     private final ScramUnknownUserDecoys decoys;
 
-    private Users(Map<String, User> byName, boolean isConfigured, boolean isAnonymousAllowed, PermissionRules permissionRules) {
+    private Users(
+            Map<String, User> byName,
+            boolean isConfigured,
+            boolean isAnonymousAllowed,
+            PermissionRules permissionRules) {
         this.byName = byName;
         this.sorted = byName.values().stream()
                 .sorted(Comparator.comparing(User::name))

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.RequestRejectedException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -14,10 +14,10 @@ import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageEncoder;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.RestartKind;
 import io.epona.tools.backup.BackupProgress;
 import io.epona.tools.backup.BackupReader;
 import io.epona.tools.backup.BackupSummary;
@@ -49,7 +49,7 @@ class BackupSimulationTest implements BackupProgress {
     private long transferredLength;
 
     private static BrokerSimulation start(Set<ModelTestFeature> features) {
-        return new BrokerSimulation(new ModelTestBrokerSetup(SEED, features, Map.of()), new WireCoverage());
+        return new BrokerSimulation(new BrokerSetup(SEED, features, Map.of()), new WireCoverage());
     }
 
     @Override
@@ -156,7 +156,7 @@ class BackupSimulationTest implements BackupProgress {
 
         backUp(() -> {
             if (Set.of(3, 8).contains(reads.incrementAndGet())) {
-                simulation.restart(ModelTestRestartKind.POWER_LOSS, Set.of());
+                simulation.restart(RestartKind.POWER_LOSS, Set.of());
                 send(1);
             }
         });
@@ -168,8 +168,7 @@ class BackupSimulationTest implements BackupProgress {
     @Test
     void shouldGiveUpIfEverySnapshotIsLost() {
         assertFails(
-                "backup was interrupted 5 times",
-                () -> backUp(() -> simulation.restart(ModelTestRestartKind.KILL, Set.of())));
+                "backup was interrupted 5 times", () -> backUp(() -> simulation.restart(RestartKind.KILL, Set.of())));
     }
 
     @Test

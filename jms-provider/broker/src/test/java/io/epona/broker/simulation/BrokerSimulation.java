@@ -6,12 +6,12 @@ import io.epona.journal.SimulatedCrash;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConnectionEncoder;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestFaultDriver;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A simulated broker with its clients and injected faults. The clients hide a crash as the real client does. */
-final class BrokerSimulation implements ModelTestFaultDriver {
+final class BrokerSimulation implements FaultDriver {
     /** Enough loop time for work that the broker defers by a few milliseconds. */
     private static final long SETTLE_MS = 25;
 
@@ -44,16 +44,16 @@ final class BrokerSimulation implements ModelTestFaultDriver {
 
     final SimulatedNode broker;
 
-    private final ModelTestBrokerSetup setup;
+    private final BrokerSetup setup;
     private final WireCoverage coverage;
     private final SimulatedBackups backups;
     private final List<WireApplication> clients = new ArrayList<>();
-    private final List<ModelTestObservedDelivery> deliveries = new ArrayList<>();
+    private final List<ObservedDelivery> deliveries = new ArrayList<>();
     private long lastId;
     private boolean hasCrashed;
     private boolean areSettingsChanged;
 
-    BrokerSimulation(ModelTestBrokerSetup setup, WireCoverage coverage) {
+    BrokerSimulation(BrokerSetup setup, WireCoverage coverage) {
         this.setup = setup;
         this.coverage = coverage;
         broker = new SimulatedNode(setup);
@@ -108,14 +108,14 @@ final class BrokerSimulation implements ModelTestFaultDriver {
         forgetEndedSubscriptions();
     }
 
-    List<ModelTestObservedDelivery> takeDeliveries() {
+    List<ObservedDelivery> takeDeliveries() {
         // A schedule whose destination was missing tries again every second, and so does a limit that could not
         // dead-letter.
         boolean isPolling = areSettingsChanged
                 || setup.has(ModelTestFeature.SCHEDULES) && setup.has(ModelTestFeature.NO_AUTO_CREATE);
         areSettingsChanged = false;
         broker.idle(isPolling ? CLOCK_CHECK_MS : SETTLE_MS);
-        List<ModelTestObservedDelivery> taken = List.copyOf(deliveries);
+        List<ObservedDelivery> taken = List.copyOf(deliveries);
         deliveries.clear();
         return taken;
     }
@@ -137,7 +137,7 @@ final class BrokerSimulation implements ModelTestFaultDriver {
      *
      * @param settling the deliveries that the call acknowledges
      */
-    <T> T repeating(List<ModelTestObservedDelivery> settling, Supplier<T> call) {
+    <T> T repeating(List<ObservedDelivery> settling, Supplier<T> call) {
         try {
             return call.get();
         } catch (SimulatedCrash crash) {
@@ -148,7 +148,7 @@ final class BrokerSimulation implements ModelTestFaultDriver {
         }
     }
 
-    private void resume(List<WireApplication> resuming, List<ModelTestObservedDelivery> settling) {
+    private void resume(List<WireApplication> resuming, List<ObservedDelivery> settling) {
         resuming.forEach(client -> client.reopen(broker.random(), settling));
         resuming.forEach(WireApplication::finishResume);
     }
@@ -197,11 +197,11 @@ final class BrokerSimulation implements ModelTestFaultDriver {
     }
 
     @Override
-    public void restart(ModelTestRestartKind how, Set<Integer> lostClients) {
+    public void restart(RestartKind how, Set<Integer> lostClients) {
         settle();
         coverage.addBatchRecordsOf(broker.journal());
         boolean mayBackUp = !broker.isDiskFull() && broker.journal().logLength() <= MAX_BACKUP_LENGTH;
-        if (how == ModelTestRestartKind.RESTORE && mayBackUp) {
+        if (how == RestartKind.RESTORE && mayBackUp) {
             backups.backUpAndRestore(admin().wire);
         } else {
             if (mayBackUp && broker.random().nextInt(BACKUP_ONE_IN) == 0) {

@@ -3,15 +3,15 @@ package io.epona.broker.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ class ClockStepTest {
     private static final Map<String, String> ONE_MINUTE = Map.of("maxAgeMs", "60000", "atLimit", "dropOldest");
 
     private final BrokerSimulation simulation =
-            new BrokerSimulation(new ModelTestBrokerSetup(1, Set.of(), Map.of()), new WireCoverage());
+            new BrokerSimulation(new BrokerSetup(1, Set.of(), Map.of()), new WireCoverage());
     private final WireClients clients = new WireClients(simulation);
     private final WireAdmin admin = new WireAdmin(simulation);
 
@@ -60,7 +60,7 @@ class ClockStepTest {
 
     private List<String> ready(ModelDestinationName queue) {
         return clients.browse(queue, ModelSelector.ALL).stream()
-                .map(ModelTestObservedDelivery::id)
+                .map(ObservedDelivery::id)
                 .toList();
     }
 
@@ -68,7 +68,7 @@ class ClockStepTest {
         send("future");
         simulation.broker.setClock(simulation.nowMs() - STEP_MS);
         if (isRestarted) {
-            simulation.restart(ModelTestRestartKind.KILL, Set.of());
+            simulation.restart(RestartKind.KILL, Set.of());
         }
     }
 
@@ -134,7 +134,7 @@ class ClockStepTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GRACEFUL", "KILL", "POWER_LOSS"})
-    void shouldNotReuseTheNumberOfALostMessage(ModelTestRestartKind how) {
+    void shouldNotReuseTheNumberOfALostMessage(RestartKind how) {
         send("journaled");
         clients.open(new ModelConsumerSpec(
                 1, SESSION, ORDERS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.testing.driver.ModelTestBrokerDriver;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestClientDriver;
+import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerResponse;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.scenario.ModelTestRunner;
 import java.io.IOException;
@@ -125,17 +125,17 @@ class CoreSimulationTest {
     }
 
     /** Its clients confirm long bursts of messages without sending them. */
-    private ModelTestBrokerDriver lossyDriver(ModelTestBrokerSetup setup) {
-        ModelTestBrokerDriver real = new SimulationDriver(setup, coverage);
-        ModelTestClientDriver clients = proxy(
-                ModelTestClientDriver.class,
+    private BrokerDriver lossyDriver(BrokerSetup setup) {
+        BrokerDriver real = new SimulationDriver(setup, coverage);
+        ClientDriver clients = proxy(
+                ClientDriver.class,
                 (self, method, arguments) -> "send".equals(method.getName())
                                 && arguments[1] instanceof List<?> messages
                                 && messages.size() > 6
-                        ? Collections.nCopies(messages.size(), ModelTestBrokerResponse.ACCEPTED)
+                        ? Collections.nCopies(messages.size(), BrokerResponse.ACCEPTED)
                         : method.invoke(real.clients(), arguments));
         return proxy(
-                ModelTestBrokerDriver.class,
+                BrokerDriver.class,
                 (self, method, arguments) ->
                         "clients".equals(method.getName()) ? clients : method.invoke(real, arguments));
     }

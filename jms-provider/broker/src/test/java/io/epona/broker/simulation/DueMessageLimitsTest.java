@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ class DueMessageLimitsTest {
     private static final ModelSessionId TRANSACTED = new ModelSessionId(0, ModelSessionId.Mode.TRANSACTED);
 
     private final BrokerSimulation simulation =
-            new BrokerSimulation(new ModelTestBrokerSetup(1, Set.of(), Map.of()), new WireCoverage());
+            new BrokerSimulation(new BrokerSetup(1, Set.of(), Map.of()), new WireCoverage());
     private final WireClients clients = new WireClients(simulation);
     private final WireAdmin admin = new WireAdmin(simulation);
     private final long startMs = simulation.nowMs();
@@ -95,7 +95,7 @@ class DueMessageLimitsTest {
 
     private List<String> queued() {
         return clients.browse(ORDERS, ModelSelector.ALL).stream()
-                .map(ModelTestObservedDelivery::id)
+                .map(ObservedDelivery::id)
                 .toList();
     }
 

@@ -3,16 +3,16 @@ package io.epona.broker.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestObservedDestination;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ObservedDestination;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ class MassDeadLetterTest {
     private static final long MAX_BUFFERED = COUNT * LENGTH / 3;
 
     private final BrokerSimulation simulation =
-            new BrokerSimulation(new ModelTestBrokerSetup(1, Set.of(), Map.of()), new WireCoverage());
+            new BrokerSimulation(new BrokerSetup(1, Set.of(), Map.of()), new WireCoverage());
     private final WireClients clients = new WireClients(simulation);
     private final WireAdmin admin = new WireAdmin(simulation);
     private final long expirationMs = simulation.nowMs() + TIME_TO_LIVE_MS;
@@ -40,7 +40,7 @@ class MassDeadLetterTest {
     @Test
     void shouldDeadLetterARolledBackBacklogWithoutRedeliveringAny() {
         fill(Map.of("maxDeliveries", "1", "deadLetterQueue", DEAD.name()));
-        List<ModelTestObservedDelivery> received = receiveAll();
+        List<ObservedDelivery> received = receiveAll();
 
         clients.rollBack(SESSION, received);
         clients.grant(1, COUNT);
@@ -51,7 +51,7 @@ class MassDeadLetterTest {
     @Test
     void shouldDeadLetterMessagesThatExpireWhileTheyWaitForTheirTurn() {
         fill(Map.of("maxDeliveries", "1", "deadLetterQueue", DEAD.name()));
-        List<ModelTestObservedDelivery> received = receiveAll();
+        List<ObservedDelivery> received = receiveAll();
         long before = simulation.broker.journal().appendPosition();
         clients.rollBack(SESSION, received);
         simulation.broker.await(() -> simulation.broker.journal().appendPosition() > before, "first dead letters");
@@ -65,16 +65,16 @@ class MassDeadLetterTest {
     @Test
     void shouldFinishDeadLetteringAfterARestart() {
         fill(Map.of("maxDeliveries", "1", "deadLetterQueue", DEAD.name()));
-        List<ModelTestObservedDelivery> received = receiveAll();
+        List<ObservedDelivery> received = receiveAll();
         long before = simulation.broker.journal().appendPosition();
         clients.rollBack(SESSION, received);
         simulation.broker.await(() -> simulation.broker.journal().appendPosition() > before, "first dead letters");
         assertTrue(simulation.broker.journal().appendPosition() - before < COUNT * LENGTH / 2, "too late to restart");
 
-        simulation.broker.restart(ModelTestRestartKind.GRACEFUL);
+        simulation.broker.restart(RestartKind.GRACEFUL);
         simulation.broker.idle(2 * SimulatedSettings.GRACE_MS);
         simulation.broker.setClock(simulation.nowMs() + BrokerSimulation.CLOCK_CHECK_MS);
-        simulation.restart(ModelTestRestartKind.GRACEFUL, Set.of());
+        simulation.restart(RestartKind.GRACEFUL, Set.of());
 
         assertAllAreMovedInSteps(0);
     }
@@ -91,7 +91,7 @@ class MassDeadLetterTest {
     @Test
     void shouldMoveABacklogThatHasExpiredInFlight() {
         fill(Map.of("expiryQueue", DEAD.name()));
-        List<ModelTestObservedDelivery> received = receiveAll();
+        List<ObservedDelivery> received = receiveAll();
         simulation.broker.setClock(expirationMs);
 
         clients.rollBack(SESSION, received);
@@ -121,11 +121,11 @@ class MassDeadLetterTest {
         }
     }
 
-    private List<ModelTestObservedDelivery> receiveAll() {
+    private List<ObservedDelivery> receiveAll() {
         clients.open(new ModelConsumerSpec(
                 1, SESSION, ORDERS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));
         clients.grant(1, COUNT);
-        List<ModelTestObservedDelivery> received = clients.takeDeliveries();
+        List<ObservedDelivery> received = clients.takeDeliveries();
         assertEquals(COUNT, received.size());
         return received;
     }
@@ -136,7 +136,7 @@ class MassDeadLetterTest {
         long buffered = simulation.broker.mostBufferedBytes();
         assertTrue(buffered <= MAX_BUFFERED, () -> "buffered=" + buffered);
         assertEquals(List.of(), clients.takeDeliveries());
-        Map<ModelDestinationName, ModelTestObservedDestination> destinations = admin.destinations();
+        Map<ModelDestinationName, ObservedDestination> destinations = admin.destinations();
         assertEquals(leftCount, destinations.get(ORDERS).messages());
         assertEquals(COUNT - leftCount, destinations.get(DEAD).messages());
         simulation.checkHealth();

@@ -2,14 +2,14 @@ package io.epona.broker.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ class PriorityDuringCompactionTest {
     @MethodSource("seeds")
     void shouldDeliverHigherPrioritiesFirst(int seed) {
         BrokerSimulation simulation =
-                new BrokerSimulation(new ModelTestBrokerSetup(seed, Set.of(), Map.of()), new WireCoverage());
+                new BrokerSimulation(new BrokerSetup(seed, Set.of(), Map.of()), new WireCoverage());
         WireClients clients = new WireClients(simulation);
         List<ModelMessage> orders = new ArrayList<>();
         for (int i = 0; i < 2 * COUNT; i++) {
@@ -63,9 +63,7 @@ class PriorityDuringCompactionTest {
 
         assertEquals(
                 orders.stream().map(ModelMessage::id).toList(),
-                clients.takeDeliveries().stream()
-                        .map(ModelTestObservedDelivery::id)
-                        .toList());
+                clients.takeDeliveries().stream().map(ObservedDelivery::id).toList());
     }
 
     private static ModelMessage message(ModelDestinationName queue, int number, int priority, int length) {

@@ -9,9 +9,9 @@ import io.epona.journal.SimulatedCrash;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
-import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.RestartKind;
 import io.epona.tools.backup.BackupReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -67,7 +67,7 @@ final class SimulatedNode implements DurabilityListener {
     private boolean isDiskFull;
     private int eventsUntilCrash = UNARMED;
 
-    SimulatedNode(ModelTestBrokerSetup setup) {
+    SimulatedNode(BrokerSetup setup) {
         random = new Random(setup.seed());
         settings = SimulatedSettings.draw(setup, this::nowMs);
         cluster = setup.has(ModelTestFeature.REPLICATION) ? new SimulatedCluster(this::nowMs, loop::nowNs) : null;
@@ -113,12 +113,12 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** Stops the process and starts a new one; in a cluster, usually on the other node. */
-    void restart(ModelTestRestartKind how) {
+    void restart(RestartKind how) {
         eventsUntilCrash = UNARMED;
-        if (how == ModelTestRestartKind.GRACEFUL) {
+        if (how == RestartKind.GRACEFUL) {
             core.stop(ErrorCode.BROKER_CLOSING, "");
             journal.close();
-        } else if (how == ModelTestRestartKind.POWER_LOSS) {
+        } else if (how == RestartKind.POWER_LOSS) {
             store.losePower(random);
         }
         if (cluster != null) {
@@ -156,9 +156,9 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** Picks a kind of crash that the durability level is guaranteed to survive. */
-    ModelTestRestartKind anyCrash() {
+    RestartKind anyCrash() {
         boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster != null;
-        return isSynced && random.nextInt(4) > 0 ? ModelTestRestartKind.POWER_LOSS : ModelTestRestartKind.KILL;
+        return isSynced && random.nextInt(4) > 0 ? RestartKind.POWER_LOSS : RestartKind.KILL;
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -15,7 +15,7 @@ import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.scram.ScramVerifier;
-import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.DestinationTopologyModel;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import org.agrona.concurrent.EpochClock;
  * @param diskLatencyNs of each write or fsync; on a slow disk the event loop leaves them to the writer
  * @param pipelineOneIn how seldom the journal's pipeline gets to run
  */
-record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
+record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
     /** Longer than compaction on a slow disk keeps the loop busy, while clients wait for their turn to resume. */
     static final int GRACE_MS = 2_000;
 
@@ -43,7 +43,7 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
     private static final List<User> USERS = List.of(
             new User(USER, ScramVerifier.of(PASSWORD.toCharArray(), ScramVerifier.MIN_ITERATIONS), Set.of(User.ADMIN)));
 
-    static SimulatedSettings draw(ModelTestBrokerSetup setup, EpochClock clock) {
+    static SimulatedSettings draw(BrokerSetup setup, EpochClock clock) {
         SplittableRandom random = new SplittableRandom(setup.seed()).split();
         Durability level = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;
         Limits limits = new Limits(
@@ -63,25 +63,24 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
         int diskLatencyNs = oneOf(random, 0, 400_000);
         int pipelineOneIn = oneOf(random, 1, 4, 200);
         int chunkCapacity = oneOf(random, 4, 8, 32, QueueEntryChunk.CAPACITY);
-        BrokerCoreSettings core = new BrokerCoreSettings(
+        CoreSettings core = new CoreSettings(
                 limits,
                 GRACE_MS,
                 true,
                 level,
                 destinations(setup),
                 setup.has(ModelTestFeature.USERS) ? Users.of(USERS, false, null) : Users.none(),
-                new BrokerCoreSettings.XaSettings(
-                        DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS),
-                BrokerCoreSettings.MAX_HEARTBEAT_MS,
+                new CoreSettings.XaSettings(DestinationTopologyModel.FOREVER_MS, DestinationTopologyModel.FOREVER_MS),
+                CoreSettings.MAX_HEARTBEAT_MS,
                 // Ample, so that nothing is rejected, but everything is accounted for.
                 1024L * MIB,
-                BrokerCoreSettings.REJECTION_LIMIT,
+                CoreSettings.REJECTION_LIMIT,
                 chunkCapacity);
         return new SimulatedSettings(core, journal, diskLatencyNs, pipelineOneIn);
     }
 
     /** A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict. */
-    private static int memory(ModelTestBrokerSetup setup, SplittableRandom random) {
+    private static int memory(BrokerSetup setup, SplittableRandom random) {
         boolean isKeyed = setup.has(ModelTestFeature.LAST_VALUES);
         boolean isBulky = setup.has(ModelTestFeature.LARGE_BODIES) || setup.has(ModelTestFeature.BYTE_LIMITS);
         int drawn = oneOf(random, isKeyed ? 200_000 : 60_000, MIB, 64 * MIB);
@@ -92,7 +91,7 @@ record SimulatedSettings(BrokerCoreSettings core, JournalConfig journal, long di
         return values[random.nextInt(values.length)];
     }
 
-    private static DestinationSettings destinations(ModelTestBrokerSetup setup) {
+    private static DestinationSettings destinations(BrokerSetup setup) {
         DestinationSettings settings =
                 DestinationSettings.DEFAULT.autoCreated(!setup.has(ModelTestFeature.NO_AUTO_CREATE));
         DestinationProperties values = DestinationProperties.NONE.with(setup.patternSettings());

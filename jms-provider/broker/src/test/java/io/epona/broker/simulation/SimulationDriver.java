@@ -6,22 +6,22 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.read.ListAppender;
 import io.epona.logging.AsyncLogger;
-import io.epona.testing.driver.ModelTestAdminDriver;
-import io.epona.testing.driver.ModelTestBrokerDriver;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestClientDriver;
-import io.epona.testing.driver.ModelTestFaultDriver;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.FaultDriver;
 import org.slf4j.LoggerFactory;
 
 /** Runs the model's operations against a simulated broker. An error in the broker's log fails the run. */
-final class SimulationDriver implements ModelTestBrokerDriver {
+final class SimulationDriver implements BrokerDriver {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
     private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
     private final BrokerSimulation simulation;
     private final WireClients clients;
     private final WireAdmin admin;
 
-    SimulationDriver(ModelTestBrokerSetup setup, WireCoverage coverage) {
+    SimulationDriver(BrokerSetup setup, WireCoverage coverage) {
         simulation = new BrokerSimulation(setup, coverage);
         clients = new WireClients(simulation);
         admin = new WireAdmin(simulation);
@@ -34,17 +34,17 @@ final class SimulationDriver implements ModelTestBrokerDriver {
     }
 
     @Override
-    public ModelTestClientDriver clients() {
+    public ClientDriver clients() {
         return clients;
     }
 
     @Override
-    public ModelTestAdminDriver admin() {
+    public AdminDriver admin() {
         return admin;
     }
 
     @Override
-    public ModelTestFaultDriver faults() {
+    public FaultDriver faults() {
         return simulation;
     }
 

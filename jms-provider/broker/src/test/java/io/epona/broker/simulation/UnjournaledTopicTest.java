@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +43,7 @@ class UnjournaledTopicTest {
     }
 
     private void start(int seed, ModelTestFeature... features) {
-        simulation =
-                new BrokerSimulation(new ModelTestBrokerSetup(seed, Set.of(features), Map.of()), new WireCoverage());
+        simulation = new BrokerSimulation(new BrokerSetup(seed, Set.of(features), Map.of()), new WireCoverage());
         clients = new WireClients(simulation);
         admin = new WireAdmin(simulation);
     }
@@ -77,7 +76,7 @@ class UnjournaledTopicTest {
         admin.purge(FILLER, ModelSelector.ALL, Integer.MAX_VALUE);
         simulation.checkLogIsBounded(0);
 
-        simulation.restart(ModelTestRestartKind.KILL, Set.of());
+        simulation.restart(RestartKind.KILL, Set.of());
         wire.connect();
         producer.open();
         producer.send(order, 1);
@@ -125,8 +124,8 @@ class UnjournaledTopicTest {
         return ids;
     }
 
-    private static List<String> ids(List<ModelTestObservedDelivery> deliveries) {
-        return deliveries.stream().map(ModelTestObservedDelivery::id).toList();
+    private static List<String> ids(List<ObservedDelivery> deliveries) {
+        return deliveries.stream().map(ObservedDelivery::id).toList();
     }
 
     private static ModelMessage message(ModelDestinationName destination, int number, int length) {

@@ -25,14 +25,14 @@ import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ModelTestAdminDriver;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ObservedDestination;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Performs the model's administrative operations as wire frames. */
-final class WireAdmin implements ModelTestAdminDriver {
+final class WireAdmin implements AdminDriver {
     private static final Set<String> OF_QUEUES = Set.of("delayedMessages", "browsableQueue");
     private static final int TOP_PRIORITY = 9;
     private static final int PAGE_ROWS = 1_000;
@@ -59,14 +59,14 @@ final class WireAdmin implements ModelTestAdminDriver {
         int encode(long request, Cursor cursor);
     }
 
-    private record Row(DestinationKind kind, String name, String clientId, ModelTestObservedDestination state) {}
+    private record Row(DestinationKind kind, String name, String clientId, ObservedDestination state) {}
 
     WireAdmin(BrokerSimulation simulation) {
         this.simulation = simulation;
         this.wire = simulation.admin().wire;
     }
 
-    private ModelTestBrokerResponse ask(WireConnection.Request request) {
+    private BrokerResponse ask(WireConnection.Request request) {
         return simulation.repeating(() -> wire.ask(request).brokerResponse());
     }
 
@@ -75,7 +75,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse create(ModelDestinationName destination) {
+    public BrokerResponse create(ModelDestinationName destination) {
         return ask(request -> new CreateDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -85,8 +85,8 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
-        ModelTestBrokerResponse response = ask(request -> new DeleteDestinationEncoder()
+    public BrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
+        BrokerResponse response = ask(request -> new DeleteDestinationEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .kind(WireMessages.kind(destination))
@@ -103,7 +103,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes) {
+    public BrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes) {
         simulation.onSettingsChanged();
         wire.coverage().properties.addAll(changes.keySet());
         return ask(request -> {
@@ -122,7 +122,7 @@ final class WireAdmin implements ModelTestAdminDriver {
         });
     }
 
-    private ModelTestBrokerResponse sweep(int limit, SweepRequest step) {
+    private BrokerResponse sweep(int limit, SweepRequest step) {
         return simulation.repeating(() -> {
             long count = 0;
             Cursor cursor = new Cursor((short) TOP_PRIORITY, 0, 0, Math.min(limit, SWEEP_MESSAGES));
@@ -131,7 +131,7 @@ final class WireAdmin implements ModelTestAdminDriver {
                 MessagesHandledDecoder answer = handled(wire.ask(request -> step.encode(request, from)));
                 count += answer.count();
                 if (answer.complete() != 0 || count >= limit) {
-                    return new ModelTestBrokerResponse(count, null);
+                    return new BrokerResponse(count, null);
                 }
                 int left = (int) Math.min(limit - count, SWEEP_MESSAGES);
                 cursor = new Cursor(answer.priority(), answer.lastMessage(), answer.afterMessage(), left);
@@ -140,7 +140,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit) {
+    public BrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new PurgeMessagesEncoder()
@@ -157,7 +157,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse move(
+    public BrokerResponse move(
             ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         return sweep(
                 limit,
@@ -175,7 +175,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
+    public BrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
         return sweep(
                 Integer.MAX_VALUE,
                 (request, cursor) -> new RescheduleMessagesEncoder()
@@ -197,7 +197,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse replay(
+    public BrokerResponse replay(
             ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
         String name = "replay-" + ++replayCount;
         ReplayRequest step = (replay, afterMessage, forgetsName) -> wire.ask(request -> new ReplayMessagesEncoder()
@@ -227,11 +227,11 @@ final class WireAdmin implements ModelTestAdminDriver {
             count += answer.count();
         }
         simulation.repeating(() -> step.ask(replay, 0, true));
-        return new ModelTestBrokerResponse(count, null);
+        return new BrokerResponse(count, null);
     }
 
     @Override
-    public ModelTestBrokerResponse seek(String clientId, String subscription, long fromMs) {
+    public BrokerResponse seek(String clientId, String subscription, long fromMs) {
         return ask(request -> new SeekSubscriptionEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -242,8 +242,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public List<ModelTestObservedDelivery> browseSubscription(
-            String clientId, String subscription, ModelSelector selector) {
+    public List<ObservedDelivery> browseSubscription(String clientId, String subscription, ModelSelector selector) {
         WireApplication client = simulation.admin();
         client.browsed.clear();
         BrowseAnsweredDecoder answer = null;
@@ -269,8 +268,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse purgeSubscription(
-            String clientId, String subscription, ModelSelector selector, int limit) {
+    public BrokerResponse purgeSubscription(String clientId, String subscription, ModelSelector selector, int limit) {
         return sweep(
                 limit,
                 (request, cursor) -> new PurgeSubscriptionEncoder()
@@ -288,7 +286,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse deleteSubscription(String clientId, String subscription, boolean isForced) {
+    public BrokerResponse deleteSubscription(String clientId, String subscription, boolean isForced) {
         WireConnection.Frame frame = simulation.repeating(() -> wire.ask(request -> new DeleteSubscriptionEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -296,13 +294,11 @@ final class WireAdmin implements ModelTestAdminDriver {
                 .clientId(clientId)
                 .subscription(subscription)
                 .limit()));
-        return frame.error() == null
-                ? new ModelTestBrokerResponse(handled(frame).count(), null)
-                : frame.brokerResponse();
+        return frame.error() == null ? new BrokerResponse(handled(frame).count(), null) : frame.brokerResponse();
     }
 
     @Override
-    public ModelTestBrokerResponse createSchedule(ModelScheduleSpec schedule) {
+    public BrokerResponse createSchedule(ModelScheduleSpec schedule) {
         Map<String, String> properties = schedule.properties().properties();
         byte[] body = schedule.body().bytes();
         return ask(request -> {
@@ -322,7 +318,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse deleteSchedule(String name) {
+    public BrokerResponse deleteSchedule(String name) {
         return ask(request -> new DeleteScheduleEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
@@ -342,8 +338,8 @@ final class WireAdmin implements ModelTestAdminDriver {
             isComplete = listed.complete() != 0;
             int first = all.size();
             for (DestinationsListedDecoder.RowsDecoder row : listed.rows()) {
-                ModelTestObservedDestination state = new ModelTestObservedDestination(
-                        row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
+                ObservedDestination state =
+                        new ObservedDestination(row.messages(), row.inFlight(), row.delayed(), new TreeMap<>());
                 all.add(new Row(row.kind(), row.name(), row.clientId(), state));
             }
             for (DestinationsListedDecoder.PropertiesDecoder property : listed.properties()) {
@@ -354,7 +350,7 @@ final class WireAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public Map<ModelDestinationName, ModelTestObservedDestination> destinations() {
+    public Map<ModelDestinationName, ObservedDestination> destinations() {
         int rows = simulation.broker.random().nextInt(8) == 0 ? 2 : PAGE_ROWS;
         return list(last -> request -> new ListDestinationsEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)

@@ -13,11 +13,11 @@ import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.model.TransactionsModel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,11 +33,11 @@ final class WireApplication {
     final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();
     final Set<ModelDestinationName> temporaries = new LinkedHashSet<>();
     /** Messages received by the active browser. */
-    final List<ModelTestObservedDelivery> browsed = new ArrayList<>();
+    final List<ObservedDelivery> browsed = new ArrayList<>();
 
     private final SimulatedNode broker;
     private final List<WireSession> sessions = new ArrayList<>();
-    private final List<ModelTestObservedDelivery> deliveries;
+    private final List<ObservedDelivery> deliveries;
     private final List<String> refused = new ArrayList<>();
 
     /**
@@ -47,10 +47,10 @@ final class WireApplication {
     WireApplication(
             SimulatedNode broker,
             WireCoverage coverage,
-            ModelTestBrokerSetup setup,
+            BrokerSetup setup,
             int client,
             long id,
-            List<ModelTestObservedDelivery> deliveries) {
+            List<ObservedDelivery> deliveries) {
         this.broker = broker;
         this.deliveries = deliveries;
         String clientId = client < ModelSessionId.CLIENTS ? ModelSessionId.clientId(client) : "";
@@ -64,7 +64,7 @@ final class WireApplication {
         sessions.forEach(WireSession::open);
     }
 
-    private static WireConnection.Compression compression(ModelTestBrokerSetup setup, int client) {
+    private static WireConnection.Compression compression(BrokerSetup setup, int client) {
         if (!setup.isCompressing()) {
             return WireConnection.Compression.RECEIVES;
         }
@@ -108,7 +108,7 @@ final class WireApplication {
         byte[] message = new byte[frame.messageLength()];
         frame.getMessage(message, 0, message.length);
         wire.checkReceived(message);
-        ModelTestObservedDelivery delivery =
+        ObservedDelivery delivery =
                 WireMessages.decode(consumer.id, frame.deliveryId(), frame.deliveryCount(), message, frame.checksum());
         broker.checkNumber(frame.messageNumber(), delivery.id());
         consumer.held.put(
@@ -125,7 +125,7 @@ final class WireApplication {
     }
 
     /** Forgets deliveries that are settled, and closed consumers that hold no others. */
-    void forget(List<ModelTestObservedDelivery> settled) {
+    void forget(List<ObservedDelivery> settled) {
         settled.forEach(delivery -> consumers.get(delivery.consumer()).held.remove(delivery.tag()));
         consumers.values().removeIf(consumer -> consumer.isClosed && consumer.held.isEmpty());
     }
@@ -135,7 +135,7 @@ final class WireApplication {
      *
      * @param settling deliveries whose acknowledgement is under way. The broker may refuse these, and no others
      */
-    void reopen(Random random, List<ModelTestObservedDelivery> settling) {
+    void reopen(Random random, List<ObservedDelivery> settling) {
         if (wire.connect()) {
             consumers
                     .values()

@@ -11,15 +11,15 @@ import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
+import io.epona.testing.driver.BrokerResponse;
+import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestClientDriver;
-import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelXaBranchDecision;
+import io.epona.testing.driver.ObservedDelivery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Performs the model's client operations as wire frames. */
-final class WireClients implements ModelTestClientDriver {
+final class WireClients implements ClientDriver {
     private static final long CREDIT_BYTES = 1 << 30;
     private static final int TOP_PRIORITY = 9;
 
@@ -46,12 +46,12 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public List<ModelTestBrokerResponse> send(ModelSessionId id, List<ModelMessage> messages) {
+    public List<BrokerResponse> send(ModelSessionId id, List<ModelMessage> messages) {
         WireSession session = session(id);
         if (simulation.broker.journal().isFull() && !session.hasCredit()) {
             // With disk and memory both full, a producer waits; this one gives up without sending.
             return messages.stream()
-                    .map(message -> new ModelTestBrokerResponse(0, "no credit"))
+                    .map(message -> new BrokerResponse(0, "no credit"))
                     .toList();
         }
         List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
@@ -67,7 +67,7 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse sendBlocked(ModelSessionId id, ModelMessage message, Runnable action) {
+    public BrokerResponse sendBlocked(ModelSessionId id, ModelMessage message, Runnable action) {
         WireSession session = session(id);
         long sequence = session.nextSequence();
         session.send(WireMessages.encode(message), sequence);
@@ -82,14 +82,14 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse commit(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
+    public BrokerResponse commit(ModelSessionId id, List<ObservedDelivery> consumed) {
         if (id.mode() == ModelSessionId.Mode.XA) {
             return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.COMMIT_ONE_PHASE);
         }
         WireSession session = session(id);
         boolean isAutomatic = id.mode() == ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE && random().nextBoolean();
         long sequence = isAutomatic ? 0 : session.nextSequence();
-        ModelTestBrokerResponse response = simulation.repeating(
+        BrokerResponse response = simulation.repeating(
                 consumed, () -> isAutomatic ? session.acknowledge(consumed) : session.commit(sequence, consumed));
         if (response.isAccepted()) {
             session.endTransaction();
@@ -100,10 +100,10 @@ final class WireClients implements ModelTestClientDriver {
         return response;
     }
 
-    private ModelTestBrokerResponse complete(
-            ModelSessionId id, List<ModelTestObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
+    private BrokerResponse complete(
+            ModelSessionId id, List<ObservedDelivery> consumed, BranchEnd end, BranchVerb verb) {
         WireSession session = session(id);
-        ModelTestBrokerResponse response = simulation.repeating(consumed, () -> {
+        BrokerResponse response = simulation.repeating(consumed, () -> {
             session.endBranch(consumed, end);
             return session.complete(session.branch(), verb);
         });
@@ -113,7 +113,7 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public void rollBack(ModelSessionId id, List<ModelTestObservedDelivery> seen) {
+    public void rollBack(ModelSessionId id, List<ObservedDelivery> seen) {
         if (id.mode() == ModelSessionId.Mode.XA) {
             complete(id, seen, random().nextBoolean() ? BranchEnd.SUCCESS : BranchEnd.FAIL, BranchVerb.ROLLBACK);
             return;
@@ -133,14 +133,14 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse prepare(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
+    public BrokerResponse prepare(ModelSessionId id, List<ObservedDelivery> consumed) {
         return complete(id, consumed, BranchEnd.SUCCESS, BranchVerb.PREPARE);
     }
 
     @Override
-    public ModelTestBrokerResponse decide(String branch, ModelXaBranchDecision decision) {
+    public BrokerResponse decide(String branch, ModelXaBranchDecision decision) {
         WireSession session = simulation.admin().session(ModelSessionId.Mode.XA);
-        ModelTestBrokerResponse response =
+        BrokerResponse response =
                 simulation.repeating(() -> session.complete(branch, BranchVerb.valueOf(decision.name())));
         if (decision == ModelXaBranchDecision.OPERATOR_COMMIT || decision == ModelXaBranchDecision.OPERATOR_ROLLBACK) {
             simulation.repeating(() -> session.complete(branch, BranchVerb.FORGET));
@@ -154,10 +154,10 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse open(ModelConsumerSpec spec) {
+    public BrokerResponse open(ModelConsumerSpec spec) {
         WireApplication client = simulation.client(spec.session().client());
         WireConsumer consumer = new WireConsumer(spec.id(), spec.session(), spec);
-        ModelTestBrokerResponse response = consumer.open(client.wire, false, 0).brokerResponse();
+        BrokerResponse response = consumer.open(client.wire, false, 0).brokerResponse();
         if (response.isAccepted()) {
             client.consumers.put(spec.id(), consumer);
         }
@@ -168,12 +168,12 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public void close(int id, List<ModelTestObservedDelivery> seen) {
+    public void close(int id, List<ObservedDelivery> seen) {
         WireApplication client = simulation.ownerOf(id);
         WireConsumer consumer = client.consumers.get(id);
         consumer.held
                 .keySet()
-                .retainAll(seen.stream().map(ModelTestObservedDelivery::tag).collect(Collectors.toSet()));
+                .retainAll(seen.stream().map(ObservedDelivery::tag).collect(Collectors.toSet()));
         consumer.close(client.wire);
         client.forget(List.of());
         if (consumer.isVolatile()) {
@@ -209,12 +209,12 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public List<ModelTestObservedDelivery> takeDeliveries() {
+    public List<ObservedDelivery> takeDeliveries() {
         return simulation.takeDeliveries();
     }
 
     @Override
-    public void giveBack(ModelTestObservedDelivery delivery, boolean isExpired) {
+    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
         WireApplication client = simulation.ownerOf(delivery.consumer());
         WireConnection wire = client.wire;
         if (isExpired) {
@@ -234,13 +234,12 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public void forget(List<ModelTestObservedDelivery> deliveries) {
+    public void forget(List<ObservedDelivery> deliveries) {
         deliveries.forEach(delivery -> simulation.ownerOf(delivery.consumer()).forget(List.of(delivery)));
     }
 
     @Override
-    public List<ModelTestObservedDelivery> load(
-            List<ModelTestObservedDelivery> deliveries, ModelSessionId session, int id) {
+    public List<ObservedDelivery> load(List<ObservedDelivery> deliveries, ModelSessionId session, int id) {
         WireApplication client = simulation.client(session.client());
         WireConsumer source = client.consumers.get(deliveries.get(0).consumer());
         client.wire
@@ -259,18 +258,18 @@ final class WireClients implements ModelTestClientDriver {
         WireConsumer loaded = new WireConsumer(id, session, source.spec);
         loaded.isClosed = true;
         client.consumers.put(id, loaded);
-        List<ModelTestObservedDelivery> renamed = new ArrayList<>();
-        for (ModelTestObservedDelivery each : deliveries) {
+        List<ObservedDelivery> renamed = new ArrayList<>();
+        for (ObservedDelivery each : deliveries) {
             long tag = loaded.nextDeliveryId++;
             loaded.held.put(tag, source.held.remove(each.tag()));
-            renamed.add(new ModelTestObservedDelivery(
+            renamed.add(new ObservedDelivery(
                     id, tag, each.count(), each.destination(), each.headers(), each.properties(), each.body()));
         }
         return renamed;
     }
 
     @Override
-    public List<ModelTestObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
+    public List<ObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
         WireApplication client = simulation.admin();
         client.browsed.clear();
         BrowseAnsweredDecoder answer = null;
@@ -297,7 +296,7 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse unsubscribe(int client, String subscription) {
+    public BrokerResponse unsubscribe(int client, String subscription) {
         WireConnection wire = simulation.client(client).wire;
         return simulation.repeating(() -> wire.ask(request -> new UnsubscribeEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -314,9 +313,9 @@ final class WireClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName destination) {
+    public BrokerResponse deleteTemporary(int client, ModelDestinationName destination) {
         WireConnection wire = simulation.client(client).wire;
-        ModelTestBrokerResponse response = wire.ask(request -> new DeleteTemporaryEncoder()
+        BrokerResponse response = wire.ask(request -> new DeleteTemporaryEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
                         .destinationKind(WireMessages.kind(destination))

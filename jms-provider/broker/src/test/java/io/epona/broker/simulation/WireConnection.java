@@ -17,7 +17,7 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
-import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.BrokerResponse;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,8 +69,8 @@ final class WireConnection {
             return response.code() == 0 ? null : response.code() + " " + response.text();
         }
 
-        ModelTestBrokerResponse brokerResponse() {
-            return new ModelTestBrokerResponse(0, error());
+        BrokerResponse brokerResponse() {
+            return new BrokerResponse(0, error());
         }
 
         Frame accepted() {

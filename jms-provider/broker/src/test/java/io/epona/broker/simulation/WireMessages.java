@@ -14,7 +14,7 @@ import io.epona.protocol.wire.ValuesEncoder;
 import io.epona.shaded.net.jpountz.lz4.LZ4Factory;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -86,12 +86,12 @@ final class WireMessages {
     }
 
     /** @param checksum as the broker has sent it with the message */
-    static ModelTestObservedDelivery decode(int consumer, long tag, int count, byte[] encoded, int checksum) {
+    static ObservedDelivery decode(int consumer, long tag, int count, byte[] encoded, int checksum) {
         if (checksum != MessageChecksum.of(encoded, 0, encoded.length)) {
             throw new AssertionError("checksum is wrong or missing: consumer=" + consumer + " checksum=" + checksum);
         }
         MessageDecoder message = new MessageDecoder().wrapAndApplyHeader(wrap(encoded), 0, new MessageHeaderDecoder());
-        ModelTestObservedDelivery.Headers headers = new ModelTestObservedDelivery.Headers(
+        ObservedDelivery.Headers headers = new ObservedDelivery.Headers(
                 message.flags().persistent(), message.priority(), message.expirationMs() != 0);
         ModelDestinationName destination =
                 new ModelDestinationName(message.destination(), message.destinationKind() == DestinationKind.TOPIC);
@@ -112,7 +112,7 @@ final class WireMessages {
                             body.length - Integer.BYTES,
                             wrap(body).getInt(0));
         }
-        return new ModelTestObservedDelivery(consumer, tag, count, destination, headers, properties(values), body);
+        return new ObservedDelivery(consumer, tag, count, destination, headers, properties(values), body);
     }
 
     private static Map<String, String> properties(byte[] encoded) {

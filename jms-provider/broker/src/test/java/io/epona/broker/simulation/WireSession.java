@@ -23,12 +23,12 @@ import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchEncoder;
+import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -187,12 +187,12 @@ final class WireSession {
     }
 
     /** @param sequence 0 for a send that is not confirmed */
-    ModelTestBrokerResponse outcome(long sequence) {
+    BrokerResponse outcome(long sequence) {
         if (sequence == 0) {
-            return ModelTestBrokerResponse.ACCEPTED;
+            return BrokerResponse.ACCEPTED;
         }
         wire.await(() -> isSettled(sequence), "send or commit");
-        return new ModelTestBrokerResponse(0, rejections.get(sequence));
+        return new BrokerResponse(0, rejections.get(sequence));
     }
 
     void sendInTransaction(byte[] message) {
@@ -203,7 +203,7 @@ final class WireSession {
         write(message, true, pending.size());
     }
 
-    ModelTestBrokerResponse commit(long sequence, List<ModelTestObservedDelivery> consumed) {
+    BrokerResponse commit(long sequence, List<ObservedDelivery> consumed) {
         CommitEncoder frame = new CommitEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .session(number())
@@ -221,9 +221,9 @@ final class WireSession {
 
     private record Range(int consumer, long from, long to) {}
 
-    private static List<Range> ranges(List<ModelTestObservedDelivery> deliveries) {
+    private static List<Range> ranges(List<ObservedDelivery> deliveries) {
         List<Range> ranges = new ArrayList<>();
-        for (ModelTestObservedDelivery delivery : deliveries) {
+        for (ObservedDelivery delivery : deliveries) {
             Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
             if (last != null && last.consumer() == delivery.consumer() && last.to() + 1 == delivery.tag()) {
                 ranges.set(ranges.size() - 1, new Range(last.consumer(), last.from(), delivery.tag()));
@@ -235,7 +235,7 @@ final class WireSession {
     }
 
     /** Acknowledges as the automatic modes do, and asks for the confirmation. */
-    ModelTestBrokerResponse acknowledge(List<ModelTestObservedDelivery> consumed) {
+    BrokerResponse acknowledge(List<ObservedDelivery> consumed) {
         long sequence = ++lastAcknowledgement;
         for (List<Range> each : List.of(ranges(consumed), List.<Range>of())) {
             AcknowledgeEncoder frame = new AcknowledgeEncoder()
@@ -248,10 +248,10 @@ final class WireSession {
             wire.write(frame.limit());
         }
         wire.await(() -> confirmedAcknowledgement >= sequence, "acknowledgement");
-        return ModelTestBrokerResponse.ACCEPTED;
+        return BrokerResponse.ACCEPTED;
     }
 
-    void recover(List<ModelTestObservedDelivery> seen) {
+    void recover(List<ObservedDelivery> seen) {
         Map<Integer, Long> lastSeen = new TreeMap<>();
         seen.forEach(delivery -> lastSeen.merge(delivery.consumer(), delivery.tag(), Math::max));
         wire.ask(request -> {
@@ -290,7 +290,7 @@ final class WireSession {
     }
 
     private void startBranch(BranchStart start) {
-        ModelTestBrokerResponse started = answer(wire.ask(request -> new StartBranchEncoder()
+        BrokerResponse started = answer(wire.ask(request -> new StartBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .session(number())
@@ -307,7 +307,7 @@ final class WireSession {
     }
 
     /** Ends the session's association with its branch. A failure surfaces when the branch is completed. */
-    void endBranch(List<ModelTestObservedDelivery> consumed, BranchEnd end) {
+    void endBranch(List<ObservedDelivery> consumed, BranchEnd end) {
         ensureBranch();
         wire.ask(request -> {
             EndBranchEncoder frame = new EndBranchEncoder()
@@ -331,7 +331,7 @@ final class WireSession {
     }
 
     /** @param branch of any session */
-    ModelTestBrokerResponse complete(String branch, BranchVerb verb) {
+    BrokerResponse complete(String branch, BranchVerb verb) {
         wire.coverage().verbs.add(verb);
         return answer(wire.ask(request -> new CompleteBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -345,12 +345,12 @@ final class WireSession {
                 .limit()));
     }
 
-    private static ModelTestBrokerResponse answer(WireConnection.Frame frame) {
+    private static BrokerResponse answer(WireConnection.Frame frame) {
         BranchAnsweredDecoder answer =
                 new BranchAnsweredDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
         return answer.code() == 0
-                ? ModelTestBrokerResponse.ACCEPTED
-                : ModelTestBrokerResponse.rejected("XA " + answer.code() + " " + answer.text());
+                ? BrokerResponse.ACCEPTED
+                : BrokerResponse.rejected("XA " + answer.code() + " " + answer.text());
     }
 
     Set<String> preparedBranches() {

@@ -63,8 +63,8 @@ final class AdminRequests {
         if (resumableConnection.protocolVersion() < version) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for this operation: protocolVersion=" + resumableConnection.protocolVersion() + " wanted="
-                            + version);
+                    "broker is too old for this operation: protocolVersion=" + resumableConnection.protocolVersion()
+                            + " wanted=" + version);
         }
     }
 
@@ -156,7 +156,8 @@ final class AdminRequests {
         if (resumableConnection.protocolVersion() < Protocol.RELOAD_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to reload, restart it instead: protocolVersion=" + resumableConnection.protocolVersion());
+                    "broker is too old to reload, restart it instead: protocolVersion="
+                            + resumableConnection.protocolVersion());
         }
         sender.call(
                 "reload",

@@ -364,7 +364,8 @@ public final class EponaAdmin implements AutoCloseable {
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
         requests.requireVersion(Protocol.REPLAY_VERSION);
         Objects.requireNonNull(name, "name");
-        return new NamedReplay(requests, resumableConnection.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
+        return new NamedReplay(
+                requests, resumableConnection.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
     }
 
     /**

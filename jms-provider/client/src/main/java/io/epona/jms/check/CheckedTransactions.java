@@ -42,7 +42,8 @@ public final class CheckedTransactions implements AutoCloseable {
     /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
-    private CheckedTransactions(CheckSettings settings, ResumableConnection resumableConnection, XAConnection connection)
+    private CheckedTransactions(
+            CheckSettings settings, ResumableConnection resumableConnection, XAConnection connection)
             throws JMSException {
         this.settings = settings;
         this.resumableConnection = resumableConnection;
@@ -67,7 +68,8 @@ public final class CheckedTransactions implements AutoCloseable {
             if (resumableConnection.protocolVersion() < Protocol.START_POSITION_VERSION) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.NOT_SUPPORTED,
-                        "broker is too old for checked transactions: protocolVersion=" + resumableConnection.protocolVersion());
+                        "broker is too old for checked transactions: protocolVersion="
+                                + resumableConnection.protocolVersion());
             }
             connection = new EponaXAConnectionFactory(settings.uri(), settings.userName(), settings.password())
                     .createXAConnection();

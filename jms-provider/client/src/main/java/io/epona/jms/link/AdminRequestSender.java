@@ -4,9 +4,9 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SessionTransport;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Beginning;
@@ -37,13 +37,13 @@ public final class AdminRequestSender {
 
     private static final int QUOTED_LENGTH = 100;
 
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
     private final SessionTransport transport;
     /** Responses that carry data, by request number. */
     private final Map<Integer, Object> responses = new HashMap<>();
 
-    AdminRequestSender(ClientSessionLock lock, RequestsAwaitingResponse requests, SessionTransport transport) {
+    AdminRequestSender(SessionLock lock, RequestsAwaitingResponse requests, SessionTransport transport) {
         this.lock = lock;
         this.transport = transport;
         this.requests = requests;

@@ -1,7 +1,7 @@
 package io.epona.jms.link;
 
-import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.ErrorCode;
@@ -40,7 +40,7 @@ final class BrokerDialer {
     private final DialLimiter dials;
     private final SharedDnsLookups lookups;
     private final Function<FrameLink, FrameListener> onConnected;
-    private final Consumer<ClientErrorCodeAndText> onRoundFailed;
+    private final Consumer<ErrorCodeAndText> onRoundFailed;
     private final int timeoutMs;
     private final BrokerAddressRotation brokerAddressRotation;
     private final Set<String> reasons = new LinkedHashSet<>();
@@ -80,7 +80,7 @@ final class BrokerDialer {
             EponaUri uri,
             SharedClientEventLoop.Lease lease,
             Function<FrameLink, FrameListener> onConnected,
-            Consumer<ClientErrorCodeAndText> onRoundFailed) {
+            Consumer<ErrorCodeAndText> onRoundFailed) {
         this.uri = uri;
         this.loop = lease.loop();
         this.platform = lease.platform();
@@ -166,8 +166,8 @@ final class BrokerDialer {
     }
 
     /** Fails the current attempt and continues with the next address, or ends the round. */
-    void fail(ClientErrorCodeAndText reason) {
-        failed(attempt, reason, reason.equals(ClientFrameReader.LOST));
+    void fail(ErrorCodeAndText reason) {
+        failed(attempt, reason, reason.equals(FrameReader.LOST));
     }
 
     /** Whether several nodes may be behind the URI, so that a failed round may only mean that they are electing a leader. */
@@ -180,11 +180,11 @@ final class BrokerDialer {
         return mayReachCluster() && !isRejected;
     }
 
-    private static ClientErrorCodeAndText unreachable(String text) {
-        return new ClientErrorCodeAndText(ErrorCode.CONNECT_FAILED, text);
+    private static ErrorCodeAndText unreachable(String text) {
+        return new ErrorCodeAndText(ErrorCode.CONNECT_FAILED, text);
     }
 
-    private void failed(int failedAttempt, ClientErrorCodeAndText reason, boolean isDrop) {
+    private void failed(int failedAttempt, ErrorCodeAndText reason, boolean isDrop) {
         if (failedAttempt == attempt) {
             stop();
             if (isOnSharedSocket) {
@@ -206,7 +206,7 @@ final class BrokerDialer {
     private void next() {
         if (brokerAddressRotation.isRoundOver()) {
             stop();
-            onRoundFailed.accept(new ClientErrorCodeAndText(code, String.join(", ", reasons)));
+            onRoundFailed.accept(new ErrorCodeAndText(code, String.join(", ", reasons)));
             return;
         }
         startAttempt();
@@ -329,7 +329,7 @@ final class BrokerDialer {
             boolean isOfTls = cause instanceof TlsException || cause instanceof SSLException;
             failed(
                     current,
-                    new ClientErrorCodeAndText(
+                    new ErrorCodeAndText(
                             isOfTls ? ErrorCode.TLS_FAILED : ErrorCode.CONNECT_FAILED,
                             cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()),
                     isDrop(cause));

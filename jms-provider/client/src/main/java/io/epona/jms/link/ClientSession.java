@@ -4,22 +4,22 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.BrowseRequestSender;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.ConsumerFlowControl;
 import io.epona.jms.receive.ConsumerLifecycle;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
@@ -32,25 +32,24 @@ import java.util.function.IntFunction;
  * survives reconnects. Any thread; blocking methods are marked, and wait through an outage.
  */
 public final class ClientSession implements SessionXaBranches.Owner {
-    private static final ClientErrorCodeAndText CLOSED =
-            new ClientErrorCodeAndText(ErrorCode.CLOSED, "session is closed");
+    private static final ErrorCodeAndText CLOSED = new ErrorCodeAndText(ErrorCode.CLOSED, "session is closed");
 
     private final XaSessionTransport transport;
     private final long producerId;
     private final int sessionNumber;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
     private final RequestsAwaitingResponse requests;
     private final AcknowledgementBatcher acknowledgements;
     private final LocalTransactionState transaction;
     private final ConsumerFlowControl flow;
-    private final ClientSessionReceiver receiving;
+    private final SessionReceiver receiving;
     private final SessionTransactionControl transactions;
-    private final ClientSessionSender sender;
+    private final SessionSender sender;
     private final SessionXaBranches branches;
     private final RequestsAwaitingResponse.Request openRequest;
-    private final ClientSessionEventHandler events;
+    private final SessionEventHandler events;
     private final BrowseRequestSender browsing;
     private final AdminRequestSender administration;
     private final ServerSessionLoader loader;
@@ -63,8 +62,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
             XaSessionTransport transport,
             int sessionNumber,
             EponaUri uri,
-            ClientFrameWriter writer,
-            ClientSessionLock lock,
+            FrameWriter writer,
+            SessionLock lock,
             long producerId,
             boolean isTransacted) {
         this.transport = transport;
@@ -81,9 +80,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport::report);
         branches = new SessionXaBranches(
                 sessionNumber, uri, writer, lock, this, transport, sends, consumers, acknowledgements, requests);
-        ClientSessionOpener opener = new ClientSessionOpener(
+        SessionOpener opener = new SessionOpener(
                 writer, lock, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
-        receiving = new ClientSessionReceiver(
+        receiving = new SessionReceiver(
                 sessionNumber,
                 uri,
                 writer,
@@ -94,22 +93,21 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 consumerOpening,
                 acknowledgements,
                 requests);
-        transactions =
-                new SessionTransactionControl(lock, this, sends, transaction, requests, receiving, isTransacted);
-        sender = new ClientSessionSender(uri, writer, lock, this, transport, sends, branches, transactions);
+        transactions = new SessionTransactionControl(lock, this, sends, transaction, requests, receiving, isTransacted);
+        sender = new SessionSender(uri, writer, lock, this, transport, sends, branches, transactions);
         browsing = new BrowseRequestSender(sessionNumber, uri, lock, requests);
         administration = new AdminRequestSender(lock, requests, transport);
         loader = new ServerSessionLoader(writer, lock, transport, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
-        events = new ClientSessionEventHandler(
+        events = new SessionEventHandler(
                 sessionNumber, uri, lock, openRequest.number(), producerId, sends, requests, opener);
     }
 
-    public ClientSessionLock lock() {
+    public SessionLock lock() {
         return lock;
     }
 
-    public ClientSessionSender sender() {
+    public SessionSender sender() {
         return sender;
     }
 
@@ -121,12 +119,12 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return receiving.lifecycle();
     }
 
-    public ClientSessionReceiver receiving() {
+    public SessionReceiver receiving() {
         return receiving;
     }
 
     /**
-     * Peeks at the delivery that {@link ClientSessionReceiver#next} would return, without consuming it; null if there is none. Lock
+     * Peeks at the delivery that {@link SessionReceiver#next} would return, without consuming it; null if there is none. Lock
      * held.
      *
      * @throws JMSException if the connection has failed permanently
@@ -164,7 +162,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return sessionNumber;
     }
 
-    ClientSessionEventHandler events() {
+    SessionEventHandler events() {
         return events;
     }
 
@@ -280,7 +278,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     /** Called when the connection has failed permanently or is closed. Event loop. */
-    void fail(ClientErrorCodeAndText reason) {
+    void fail(ErrorCodeAndText reason) {
         lock.lock();
         try {
             branches.abandon();
@@ -339,7 +337,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
             RequestsAwaitingResponse.Request request = requests.call(
                     number -> SessionRequestEncoder.unsubscribe(number, subscription),
                     "unsubscribe subscription=" + subscription);
-            ClientErrorCodeAndText rejection = request.rejection();
+            ErrorCodeAndText rejection = request.rejection();
             boolean wasDoneBefore =
                     request.isRepeated() && rejection != null && rejection.code() == ErrorCode.NO_SUCH_SUBSCRIPTION;
             if (!wasDoneBefore) {

@@ -39,7 +39,7 @@ final class ConnectionFrameEncoder {
         });
     }
 
-    static OutgoingFrame hello(ClientConnectionIdentity identity, boolean isResumed, int heartbeatMs) {
+    static OutgoingFrame hello(ConnectionIdentity identity, boolean isResumed, int heartbeatMs) {
         return new OutgoingFrame(FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH, (buffer, offset, header) -> {
             HelloEncoder hello = new HelloEncoder().wrapAndApplyHeader(buffer, offset, header);
             hello.magic(Protocol.MAGIC)

@@ -3,7 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.InboundDeliveryBatch;
-import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.xa.XaBranchListDecoder;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageBatch;
@@ -167,8 +167,7 @@ final class InboundFrameRouter {
         ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             long sequence = frame.sequence();
-            session.events()
-                    .onSendRejected(sequence, new ClientErrorCodeAndText(ErrorCode.of(frame.code()), frame.text()));
+            session.events().onSendRejected(sequence, new ErrorCodeAndText(ErrorCode.of(frame.code()), frame.text()));
         }
     }
 
@@ -313,8 +312,7 @@ final class InboundFrameRouter {
         ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            ClientErrorCodeAndText rejection =
-                    code == 0 ? null : new ClientErrorCodeAndText(ErrorCode.of(code), frame.text());
+            ErrorCodeAndText rejection = code == 0 ? null : new ErrorCodeAndText(ErrorCode.of(code), frame.text());
             session.events().onResponse((int) frame.request(), rejection);
             afterResponse.run();
         }

@@ -2,10 +2,10 @@ package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
@@ -34,11 +34,11 @@ public final class ResumableConnection implements XaSessionTransport {
     private final SharedClientResources resources;
     private final EponaUri uri;
     private final ClientLoop loop;
-    private final ClientFrameWriter writer;
+    private final FrameWriter writer;
     private final FrameRoutingTable routingTable = new FrameRoutingTable();
     private final TemporaryDestinationRegistry temporaryNames =
             new TemporaryDestinationRegistry(() -> openSession(false));
-    private final ClientConnectionLifecycle lifecycle;
+    private final ConnectionLifecycle lifecycle;
     private final Consumer<JMSException> onFailure;
     private final ReentrantLock handshakeLock = new ReentrantLock();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -57,9 +57,14 @@ public final class ResumableConnection implements XaSessionTransport {
         this.loop = lease.loop();
         this.onFailure = onFailure;
         random = resources.platform().newRandom();
-        writer = new ClientFrameWriter(loop);
-        lifecycle = new ClientConnectionLifecycle(
-                target, lease, writer, routingTable, temporaryNames, failure -> onFailure.accept(failure.toException()));
+        writer = new FrameWriter(loop);
+        lifecycle = new ConnectionLifecycle(
+                target,
+                lease,
+                writer,
+                routingTable,
+                temporaryNames,
+                failure -> onFailure.accept(failure.toException()));
     }
 
     /**
@@ -140,7 +145,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 number,
                 uri,
                 writer,
-                new ClientSessionLock(loop, resources.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
+                new SessionLock(loop, resources.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
                 newProducerId(),
                 isTransacted);
         try {
@@ -180,7 +185,8 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /** Whether {@link #close} would keep the socket open for an XA branch, so that no disconnect closes the other sessions. */
     public boolean isInAnyBranch() {
-        return routingTable.sessions().stream().anyMatch(session -> sharedBranches().involves(session.branches()));
+        return routingTable.sessions().stream()
+                .anyMatch(session -> sharedBranches().involves(session.branches()));
     }
 
     /** Like {@link #close}, but never deferred: no transaction manager is left to complete the XA branches. */
@@ -210,7 +216,8 @@ public final class ResumableConnection implements XaSessionTransport {
             loop.execute(() -> lifecycle.close(() -> said.complete(null)));
             if (loop.inEventLoop()) {
                 // The event loop cannot wait for its own termination.
-                said.thenRun(() -> resources.platform()
+                said.thenRun(() -> resources
+                        .platform()
                         .newSharedThread(resources.loop()::release, "epona-client-end")
                         .start());
             } else {
@@ -295,7 +302,7 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     @Override
-    public void report(ClientErrorCodeAndText failure) {
+    public void report(ErrorCodeAndText failure) {
         onFailure.accept(failure.toException());
     }
 

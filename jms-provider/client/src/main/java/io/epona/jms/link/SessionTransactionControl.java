@@ -1,14 +1,14 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.ClientSessionReceiver;
 import io.epona.jms.receive.ConsumerRollbackHandler;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -19,25 +19,25 @@ import java.util.function.Function;
  * Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class SessionTransactionControl {
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SessionXaBranches.Owner session;
     private final SendFlowControlWindow sends;
     private final LocalTransactionState transaction;
     private final RequestsAwaitingResponse requests;
-    private final ClientSessionReceiver receiving;
+    private final SessionReceiver receiving;
     private final boolean isTransacted;
     private final ConsumerRollbackHandler rollbackHandler;
 
     /** Set while the application may still ask for the outcome of a commit that the broker has forgotten. */
-    private ClientErrorCodeAndText forgottenCommit;
+    private ErrorCodeAndText forgottenCommit;
 
     SessionTransactionControl(
-            ClientSessionLock lock,
+            SessionLock lock,
             SessionXaBranches.Owner session,
             SendFlowControlWindow sends,
             LocalTransactionState transaction,
             RequestsAwaitingResponse requests,
-            ClientSessionReceiver receiving,
+            SessionReceiver receiving,
             boolean isTransacted) {
         this.lock = lock;
         this.session = session;
@@ -84,7 +84,7 @@ public final class SessionTransactionControl {
         commit("acknowledge", reason -> LocalTransactionState.lostToOtherConsumer());
     }
 
-    private void commit(String what, Function<ClientErrorCodeAndText, JMSException> rejection) throws JMSException {
+    private void commit(String what, Function<ErrorCodeAndText, JMSException> rejection) throws JMSException {
         lock.lock();
         try {
             session.checkNotEnded();
@@ -113,8 +113,7 @@ public final class SessionTransactionControl {
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(
-            ClientErrorCodeAndText reason, Function<ClientErrorCodeAndText, JMSException> rejection)
+    private void throwIfRejected(ErrorCodeAndText reason, Function<ErrorCodeAndText, JMSException> rejection)
             throws JMSException {
         if (reason == null) {
             return;
@@ -145,8 +144,7 @@ public final class SessionTransactionControl {
             session.checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
-                ClientErrorCodeAndText reason =
-                        sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge");
+                ErrorCodeAndText reason = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge");
                 session.forgetSettled();
                 if (reason != null && reason.code() == ErrorCode.OUTCOME_UNKNOWN) {
                     throw reason.toException();

@@ -1,8 +1,8 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.SessionRequestEncoder;
-import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -76,7 +76,7 @@ public final class TemporaryDestinationRegistry {
                 .request(
                         number -> SessionRequestEncoder.deleteTemporary(number, kind, text),
                         "delete temporary destination=" + text);
-        ClientErrorCodeAndText rejection = request.rejection();
+        ErrorCodeAndText rejection = request.rejection();
         boolean wasDoneBefore =
                 request.isRepeated() && rejection != null && rejection.code() == ErrorCode.INVALID_DESTINATION;
         if (!wasDoneBefore) {
@@ -108,7 +108,7 @@ public final class TemporaryDestinationRegistry {
     }
 
     /** Recreates all destinations after a reconnect, before any frame that uses them. Event loop. */
-    void reopen(ClientFrameWriter writer) {
+    void reopen(FrameWriter writer) {
         for (Name name : names) {
             writer.write(SessionRequestEncoder.createTemporary(NO_REQUEST, name.kind(), name.text()));
         }

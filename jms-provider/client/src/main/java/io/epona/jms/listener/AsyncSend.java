@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.link.ClientSessionSender;
+import io.epona.jms.link.SessionSender;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -17,7 +17,7 @@ public record AsyncSend(
         Message message,
         int length,
         CompletionListener listener,
-        ClientSessionSender sender,
+        SessionSender sender,
         MessageProducer producer) {
     /** Lock held. */
     boolean isReady() {

@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.function.Supplier;
@@ -14,7 +14,7 @@ final class CompletionBacklog {
     private static final int SEND_OVERHEAD = 256;
 
     private final long limit;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final ListenerThreadPool threads;
     private final Supplier<Thread> listenerThread;
 
@@ -31,8 +31,7 @@ final class CompletionBacklog {
      * @param limit 0 for none
      * @param listenerThread supplies the thread of the running listener, with the lock held; null if there is none
      */
-    CompletionBacklog(
-            int limit, ClientSessionLock lock, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
+    CompletionBacklog(int limit, SessionLock lock, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
         this.limit = limit == 0 ? Long.MAX_VALUE : limit;
         this.lock = lock;
         this.threads = threads;
@@ -86,7 +85,7 @@ final class CompletionBacklog {
         try {
             lock.await(
                     () -> !isFull || wouldDeadlock(),
-                    new ClientSessionLock.Wait(
+                    new SessionLock.Wait(
                             timeoutMs,
                             ErrorCode.SEND_TIMED_OUT,
                             null,

@@ -1,8 +1,8 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
 import jakarta.jms.JMSException;
@@ -14,7 +14,7 @@ import jakarta.jms.MessageProducer;
  * the session's monitor.
  */
 public final class CompletionListenerDispatcher {
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SerialListenerInvoker invoker;
     private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
     private final CompletionBacklog backlog;
@@ -25,7 +25,7 @@ public final class CompletionListenerDispatcher {
     private CompletionRun running;
 
     /** @param backlogLimit the bytes of messages that may await their listeners; 0 for no limit */
-    public CompletionListenerDispatcher(ClientSessionLock lock, ListenerThreadPool threads, int backlogLimit) {
+    public CompletionListenerDispatcher(SessionLock lock, ListenerThreadPool threads, int backlogLimit) {
         this.lock = lock;
         invoker = new SerialListenerInvoker(lock, threads, this::next);
         backlog = new CompletionBacklog(backlogLimit, lock, threads, invoker::thread);

@@ -1,7 +1,7 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
 import jakarta.jms.JMSException;
@@ -13,7 +13,7 @@ import java.util.Set;
  * session's own listener, on an application server's thread. Guarded by the session's monitor.
  */
 public final class MessageListenerDispatcher {
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SerialListenerInvoker invoker;
     /** The consumers with a listener. */
     private final Set<ConsumerWithListener> listening = new HashSet<>();
@@ -27,7 +27,7 @@ public final class MessageListenerDispatcher {
     /** Whether the session is being closed. */
     private boolean isEnding;
 
-    public MessageListenerDispatcher(ClientSessionLock lock, ListenerThreadPool threads) {
+    public MessageListenerDispatcher(SessionLock lock, ListenerThreadPool threads) {
         this.lock = lock;
         invoker = new SerialListenerInvoker(lock, threads, this::next);
     }

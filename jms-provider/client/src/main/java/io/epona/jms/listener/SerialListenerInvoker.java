@@ -1,6 +1,6 @@
 package io.epona.jms.listener;
 
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.SessionLock;
 import io.epona.logging.AsyncLogger;
 import java.util.function.Supplier;
 
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 final class SerialListenerInvoker {
     private static final AsyncLogger LOG = AsyncLogger.of(SerialListenerInvoker.class);
 
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final ListenerThreadPool threads;
     private final Supplier<ListenerInvocation> next;
     private final Runnable turn = this::run;
@@ -34,7 +34,7 @@ final class SerialListenerInvoker {
     }
 
     /** @param next supplies the next invocation, with the lock held; null if there is none now */
-    SerialListenerInvoker(ClientSessionLock lock, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
+    SerialListenerInvoker(SessionLock lock, ListenerThreadPool threads, Supplier<ListenerInvocation> next) {
         this.lock = lock;
         this.threads = threads;
         this.next = next;

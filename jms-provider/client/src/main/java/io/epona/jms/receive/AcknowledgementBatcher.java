@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -26,8 +26,8 @@ public final class AcknowledgementBatcher {
     private record Sent(long sequence, List<AckRange> ranges) {}
 
     private final int sessionNumber;
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
     private final Runnable beforeFlush = this::writeScheduled;
@@ -43,7 +43,7 @@ public final class AcknowledgementBatcher {
     private Future<?> confirmationTimer;
 
     public AcknowledgementBatcher(
-            int sessionNumber, ClientFrameWriter writer, ClientSessionLock lock, SessionConsumerSet consumers) {
+            int sessionNumber, FrameWriter writer, SessionLock lock, SessionConsumerSet consumers) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
         this.lock = lock;

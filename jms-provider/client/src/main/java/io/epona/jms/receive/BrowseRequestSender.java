@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -17,13 +17,12 @@ import java.util.Map;
 public final class BrowseRequestSender {
     private final int sessionNumber;
     private final EponaUri uri;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
     /** The snapshots that await a response, by request number. */
     private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
 
-    public BrowseRequestSender(
-            int sessionNumber, EponaUri uri, ClientSessionLock lock, RequestsAwaitingResponse requests) {
+    public BrowseRequestSender(int sessionNumber, EponaUri uri, SessionLock lock, RequestsAwaitingResponse requests) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.lock = lock;

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import java.util.List;
 
@@ -36,7 +36,7 @@ public final class ClientConsumer {
     private RequestsAwaitingResponse.Request closeRequest;
     private State state = State.OPENING;
     private boolean isOpenOnLink;
-    private ClientErrorCodeAndText failure;
+    private ErrorCodeAndText failure;
     /** Null if none is set. */
     private MessageArrivalListener onArrival;
 
@@ -174,11 +174,11 @@ public final class ClientConsumer {
     }
 
     /** Why the broker rejected the consumer on a resume; normally null. */
-    ClientErrorCodeAndText failure() {
+    ErrorCodeAndText failure() {
         return failure;
     }
 
-    void fail(ClientErrorCodeAndText reason) {
+    void fail(ErrorCodeAndText reason) {
         failure = reason;
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.FrameWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
  * session lock.
  */
 public final class ConsumerFlowControl {
-    private final ClientFrameWriter writer;
+    private final FrameWriter writer;
     /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
     private final List<ClientConsumer> waiting = new ArrayList<>();
 
@@ -18,7 +18,7 @@ public final class ConsumerFlowControl {
     private boolean isStarted;
     private boolean isRecovering;
 
-    public ConsumerFlowControl(ClientFrameWriter writer, XaMessageGroupOrderGuard orderGuard) {
+    public ConsumerFlowControl(FrameWriter writer, XaMessageGroupOrderGuard orderGuard) {
         this.orderGuard = orderGuard;
         this.writer = writer;
     }

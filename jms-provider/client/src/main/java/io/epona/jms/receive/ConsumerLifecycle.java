@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import jakarta.jms.JMSException;
 
@@ -11,7 +11,7 @@ import jakarta.jms.JMSException;
  */
 public final class ConsumerLifecycle {
     private final EponaUri uri;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SessionTransport transport;
     private final ConsumerFrameHandler handler;
     private final SessionConsumerSet consumers;
@@ -21,7 +21,7 @@ public final class ConsumerLifecycle {
 
     ConsumerLifecycle(
             EponaUri uri,
-            ClientSessionLock lock,
+            SessionLock lock,
             SessionTransport transport,
             ConsumerFrameHandler handler,
             SessionConsumerSet consumers,
@@ -42,8 +42,8 @@ public final class ConsumerLifecycle {
     public ClientConsumer open(ConsumerDestinationSpec spec) throws JMSException {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
         lock.lock();
-        ClientConsumer consumer =
-                new ClientConsumer(transport.nextConsumer(), handler, spec, new PrefetchCredit(uri), consumers.waiting());
+        ClientConsumer consumer = new ClientConsumer(
+                transport.nextConsumer(), handler, spec, new PrefetchCredit(uri), consumers.waiting());
         try {
             lock.await(() -> lock.isLinked() && !requests.isSealed(), lock.responseWait(what));
             consumers.add(consumer);

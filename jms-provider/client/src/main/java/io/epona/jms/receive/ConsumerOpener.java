@@ -1,9 +1,9 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,12 +18,12 @@ public final class ConsumerOpener {
 
     private final int sessionNumber;
     private final EponaUri uri;
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
-    private final Consumer<ClientErrorCodeAndText> onConsumerLost;
+    private final Consumer<ErrorCodeAndText> onConsumerLost;
     private final Set<ClientConsumer> unanswered = new LinkedHashSet<>();
     private final List<DeliveryLostInOutage> lostDeliveries = new ArrayList<>();
     private Runnable onAnswer = () -> {};
@@ -32,12 +32,12 @@ public final class ConsumerOpener {
     public ConsumerOpener(
             int sessionNumber,
             EponaUri uri,
-            ClientFrameWriter writer,
-            ClientSessionLock lock,
+            FrameWriter writer,
+            SessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests,
-            Consumer<ClientErrorCodeAndText> onConsumerLost) {
+            Consumer<ErrorCodeAndText> onConsumerLost) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.writer = writer;
@@ -148,7 +148,7 @@ public final class ConsumerOpener {
     }
 
     private void onAnswered(ClientConsumer consumer) {
-        ClientErrorCodeAndText rejection = consumer.openRequest().rejection();
+        ErrorCodeAndText rejection = consumer.openRequest().rejection();
         if (rejection == null) {
             onOpened(consumer);
         } else {
@@ -173,7 +173,7 @@ public final class ConsumerOpener {
         lock.signalArrival();
     }
 
-    private void onRefused(ClientConsumer consumer, ClientErrorCodeAndText rejection) {
+    private void onRefused(ClientConsumer consumer, ErrorCodeAndText rejection) {
         // The subscription is deleted or has another owner, so all its deliveries are lost.
         consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
         if (consumer.state() == ClientConsumer.State.CLOSING) {

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SessionLock;
 
 /**
  * The consumers' side of a recover or rollback: returns unacknowledged deliveries to the broker. Guarded by the session
@@ -9,7 +9,7 @@ import io.epona.jms.session.OutgoingFrame;
  */
 public final class ConsumerRollbackHandler {
     private final int sessionNumber;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final AcknowledgementBatcher acknowledgements;
@@ -17,7 +17,7 @@ public final class ConsumerRollbackHandler {
 
     ConsumerRollbackHandler(
             int sessionNumber,
-            ClientSessionLock lock,
+            SessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             AcknowledgementBatcher acknowledgements,

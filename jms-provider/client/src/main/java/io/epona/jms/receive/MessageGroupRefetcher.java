@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import jakarta.jms.JMSException;
 
 /**
@@ -9,14 +9,14 @@ import jakarta.jms.JMSException;
  * session lock.
  */
 final class MessageGroupRefetcher {
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
     private final XaMessageGroupOrderGuard orderGuard;
 
     MessageGroupRefetcher(
-            ClientSessionLock lock,
+            SessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests) {

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.FrameWriter;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 
@@ -32,7 +32,7 @@ final class PrefetchCredit {
     }
 
     /** Grants full credit, minus what is already prefetched. The credit must be zero. */
-    void grantAll(ClientConsumer consumer, ClientFrameWriter writer) {
+    void grantAll(ClientConsumer consumer, FrameWriter writer) {
         boolean isIdle = consumer.deliveries().deliveredTo() == 0;
         usedMessages = 0;
         usedBytes = 0;
@@ -81,7 +81,7 @@ final class PrefetchCredit {
      * Tells the broker that the application waits for a message while it has unacknowledged ones. The broker may be
      * holding back their groups until they are settled, and must stop doing so.
      */
-    void reportStarved(ClientConsumer consumer, ClientFrameWriter writer) {
+    void reportStarved(ClientConsumer consumer, FrameWriter writer) {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         if (hasGroups && isGranted && deliveries.hasUnacknowledged() && deliveries.deliveredTo() != starvedAt) {
             starvedAt = deliveries.deliveredTo();
@@ -106,20 +106,20 @@ final class PrefetchCredit {
     }
 
     /** Requests one message on demand, because the application wants one and none is prefetched. */
-    void requestOne(int consumer, ClientFrameWriter writer) {
+    void requestOne(int consumer, FrameWriter writer) {
         if (isOnDemand() && isGranted && usedMessages > 0) {
             grant(consumer, 1, writer);
         }
     }
 
     /** Grants the used credit again once half of it is used. */
-    void replenish(int consumer, ClientFrameWriter writer) {
+    void replenish(int consumer, FrameWriter writer) {
         if (!isOnDemand() && isGranted && (usedMessages * 2L >= messages || usedBytes * 2 >= bytes)) {
             grant(consumer, usedMessages, writer);
         }
     }
 
-    private void grant(int consumer, int count, ClientFrameWriter writer) {
+    private void grant(int consumer, int count, FrameWriter writer) {
         writer.consumerCredit(consumer, count, usedBytes, waitedGrants > 0);
         waitedGrants = Math.max(0, waitedGrants - 1);
         usedMessages = 0;

@@ -1,8 +1,8 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -15,19 +15,19 @@ import java.util.function.Consumer;
  * <p>Lock order: this session's monitor first and then, on the event loop, the target's.
  */
 public final class ServerSessionLoader {
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final SessionTransport transport;
     private final RequestsAwaitingResponse requests;
-    private final ClientSessionReceiver receiving;
+    private final SessionReceiver receiving;
     private final ConsumerFlowControl flow;
 
     public ServerSessionLoader(
-            ClientFrameWriter writer,
-            ClientSessionLock lock,
+            FrameWriter writer,
+            SessionLock lock,
             SessionTransport transport,
             RequestsAwaitingResponse requests,
-            ClientSessionReceiver receiving,
+            SessionReceiver receiving,
             ConsumerFlowControl flow) {
         this.writer = writer;
         this.lock = lock;
@@ -67,8 +67,7 @@ public final class ServerSessionLoader {
      * @param onLoaded receives them, with the target's lock held; not called if there are none
      * @return whether any were loaded
      */
-    public boolean load(
-            ClientConsumer source, ClientSessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
+    public boolean load(ClientConsumer source, SessionReceiver target, int limit, Consumer<ClientConsumer> onLoaded)
             throws JMSException {
         lock.lock();
         try {
@@ -78,7 +77,7 @@ public final class ServerSessionLoader {
             request.askWith(requests.begin(
                     id -> SessionRequestEncoder.load(id, request), () -> onAnswered(request, target, onLoaded)));
             lock.awaitUninterruptibly(
-                    request.request()::isComplete, ClientSessionLock.Wait.unlimited("load a server session"));
+                    request.request()::isComplete, SessionLock.Wait.unlimited("load a server session"));
             request.request().throwIfRejected();
             return !request.chosen().isEmpty();
         } finally {
@@ -90,7 +89,7 @@ public final class ServerSessionLoader {
      * Runs in the same event loop task as the response, so that a resume sees the deliveries in exactly one session.
      */
     private void onAnswered(
-            ServerSessionTransferRequest request, ClientSessionReceiver target, Consumer<ClientConsumer> onLoaded) {
+            ServerSessionTransferRequest request, SessionReceiver target, Consumer<ClientConsumer> onLoaded) {
         List<InboundDelivery> moved = request.chosen();
         if (request.request().rejection() == null && !moved.isEmpty()) {
             receiving.moveAway(request.source(), moved);

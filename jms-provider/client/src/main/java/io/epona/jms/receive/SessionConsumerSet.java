@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.FrameWriter;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.ChunkedQueue;
 import java.util.ArrayList;
@@ -18,9 +18,9 @@ public final class SessionConsumerSet {
 
     private final PrefetchSlotTable waiting = new PrefetchSlotTable();
     private final XaMessageGroupOrderGuard orderGuard = new XaMessageGroupOrderGuard();
-    private final ClientFrameWriter writer;
+    private final FrameWriter writer;
 
-    public SessionConsumerSet(ClientFrameWriter writer) {
+    public SessionConsumerSet(FrameWriter writer) {
         this.writer = writer;
     }
 

@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
@@ -25,7 +25,7 @@ import io.epona.protocol.wire.UnsubscribeEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Encodes session and consumer frames. Those of the hot path are in {@link ClientFrameWriter}. */
+/** Encodes session and consumer frames. Those of the hot path are in {@link FrameWriter}. */
 public final class SessionRequestEncoder {
     /** Upper bound on the fixed part of a frame, including group headers and the length prefixes of strings. */
     private static final int FIXED_LENGTH = 128;

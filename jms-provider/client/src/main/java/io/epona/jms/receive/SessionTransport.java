@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ErrorCodeAndText;
 import jakarta.jms.JMSException;
 import javax.transaction.xa.XAException;
 
@@ -35,7 +35,7 @@ public interface SessionTransport {
     CloseDeadline closeDeadline();
 
     /** Reports a permanent failure that no caller is waiting for. */
-    void report(ClientErrorCodeAndText failure);
+    void report(ErrorCodeAndText failure);
 
     /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     long queryBranchTimeoutMs() throws JMSException, XAException;

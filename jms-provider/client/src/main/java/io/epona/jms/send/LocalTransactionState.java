@@ -3,7 +3,7 @@ package io.epona.jms.send;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.receive.SessionConsumerSet;
-import io.epona.jms.session.ClientErrorCodeAndText;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.List;
 public final class LocalTransactionState {
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
-    private ClientErrorCodeAndText rollbackCause;
+    private ErrorCodeAndText rollbackCause;
 
     /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
     private long unsettledCommit;
@@ -30,7 +30,7 @@ public final class LocalTransactionState {
     }
 
     /** Why the current transaction is rollback-only; null if it is not. */
-    public ClientErrorCodeAndText rollbackCause() {
+    public ErrorCodeAndText rollbackCause() {
         return rollbackCause;
     }
 
@@ -43,17 +43,17 @@ public final class LocalTransactionState {
      *
      * @return null if there was no commit or it succeeded, else why it failed
      */
-    public ClientErrorCodeAndText awaitSettled() throws JMSException {
+    public ErrorCodeAndText awaitSettled() throws JMSException {
         if (unsettledCommit == 0) {
             return null;
         }
-        ClientErrorCodeAndText rejection = sends.awaitOutcome(unsettledCommit, "commit");
+        ErrorCodeAndText rejection = sends.awaitOutcome(unsettledCommit, "commit");
         unsettledCommit = 0;
         return rejection;
     }
 
     /** The exception for a commit that was rolled back. */
-    public static JMSException rolledBack(ClientErrorCodeAndText reason) {
+    public static JMSException rolledBack(ErrorCodeAndText reason) {
         return JmsExceptionFactory.of(
                 ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
     }

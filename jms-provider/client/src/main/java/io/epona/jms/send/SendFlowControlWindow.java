@@ -5,11 +5,11 @@ import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.receive.SessionRequestEncoder;
-import io.epona.jms.session.ClientErrorCodeAndText;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SessionLock;
 import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -31,13 +31,13 @@ public final class SendFlowControlWindow {
     /** How many destinations are remembered on a link. */
     private static final int KNOWN_LIMIT = 1_000;
 
-    private static final ClientErrorCodeAndText FORGOTTEN = new ClientErrorCodeAndText(
+    private static final ErrorCodeAndText FORGOTTEN = new ErrorCodeAndText(
             ErrorCode.OUTCOME_UNKNOWN,
             "outcome is unknown: the response was lost, and the broker no longer remembers it");
 
     private final int sessionNumber;
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
@@ -60,7 +60,7 @@ public final class SendFlowControlWindow {
     /** The shortest time for which one of this session's brokers remembers a lost producer. */
     private long retentionMs = Long.MAX_VALUE;
 
-    public SendFlowControlWindow(int sessionNumber, EponaUri uri, ClientFrameWriter writer, ClientSessionLock lock) {
+    public SendFlowControlWindow(int sessionNumber, EponaUri uri, FrameWriter writer, SessionLock lock) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
         this.lock = lock;
@@ -87,7 +87,7 @@ public final class SendFlowControlWindow {
         assert lock.isHeld();
         lock.await(
                 () -> hasRoom() || !lock.isLinked() && !lock.hasFailed() && hasRoomHere.getAsBoolean(),
-                new ClientSessionLock.Wait(
+                new SessionLock.Wait(
                         sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
     }
 
@@ -124,7 +124,7 @@ public final class SendFlowControlWindow {
      * The broker has rejected a message, and may reject the next one to the same destination. Sequence 0 is only that
      * warning.
      */
-    public void reject(long sequence, ClientErrorCodeAndText reason) {
+    public void reject(long sequence, ErrorCodeAndText reason) {
         knownDestinations.clear();
         isRejectionAnnounced |= sequence == 0;
         log.reject(sequence, reason);
@@ -192,7 +192,7 @@ public final class SendFlowControlWindow {
     }
 
     /** Blocks until the outcome is known. Returns the rejection, to one caller only, or null on success. */
-    public ClientErrorCodeAndText awaitOutcome(long sequence, String what) throws JMSException {
+    public ErrorCodeAndText awaitOutcome(long sequence, String what) throws JMSException {
         if (!log.isSettled(sequence)) {
             lock.await(() -> log.isSettled(sequence), lock.outcomeWait(what));
         }
@@ -216,7 +216,7 @@ public final class SendFlowControlWindow {
         log.rejectTo(opened.unknownTo(), FORGOTTEN);
         for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
             String text = "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();
-            log.reject(rejected.sequence(), new ClientErrorCodeAndText(ErrorCode.of(rejected.code()), text));
+            log.reject(rejected.sequence(), new ErrorCodeAndText(ErrorCode.of(rejected.code()), text));
         }
         log.confirmTo(opened.lastSequence());
         // No record means "never arrived" only while the broker cannot have forgotten.

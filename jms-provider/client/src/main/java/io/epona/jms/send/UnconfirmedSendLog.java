@@ -1,8 +1,8 @@
 package io.epona.jms.send;
 
 import io.epona.jms.receive.AckRange;
-import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,12 +18,12 @@ import java.util.Set;
  */
 public final class UnconfirmedSendLog {
     /** The rollback cause when a resumed broker rejects a delivery that the transaction consumed. */
-    static final ClientErrorCodeAndText TAKEN_BY_OTHERS = new ClientErrorCodeAndText(
+    static final ErrorCodeAndText TAKEN_BY_OTHERS = new ErrorCodeAndText(
             ErrorCode.TRANSACTION_ROLLED_BACK,
             "a message of the transaction went to another consumer while the connection was lost");
 
     /** The rollback cause when the transaction's messages were too large to keep for replay. */
-    static final ClientErrorCodeAndText LOST = new ClientErrorCodeAndText(
+    static final ErrorCodeAndText LOST = new ErrorCodeAndText(
             ErrorCode.TRANSACTION_ROLLED_BACK,
             "the connection was lost during a transaction of more than transactionReplayBytes");
 
@@ -35,7 +35,7 @@ public final class UnconfirmedSendLog {
     private final UnsettledSendClock clock;
     private final ResendBufferArena arena = new ResendBufferArena();
     /** The rejections that the application has yet to learn. */
-    private final Map<Long, ClientErrorCodeAndText> rejections = new HashMap<>();
+    private final Map<Long, ErrorCodeAndText> rejections = new HashMap<>();
 
     private long nextSequence = 1;
     /** All sequences up to this one are confirmed, apart from those rejected. */
@@ -135,7 +135,7 @@ public final class UnconfirmedSendLog {
     }
 
     /** Ignores the rejection of an already settled sequence, which a resume may repeat. */
-    public void reject(long sequence, ClientErrorCodeAndText reason) {
+    public void reject(long sequence, ErrorCodeAndText reason) {
         if (sequence > settledTo && sequence < nextSequence && rejectedAhead.add(sequence)) {
             rejections.put(sequence, reason);
             releaseSettled();
@@ -143,7 +143,7 @@ public final class UnconfirmedSendLog {
     }
 
     /** Fails the sequences up to this one that are still unsettled. */
-    void rejectTo(long last, ClientErrorCodeAndText reason) {
+    void rejectTo(long last, ErrorCodeAndText reason) {
         while (settledTo < Math.min(last, nextSequence - 1)) {
             reject(settledTo + 1, reason);
         }
@@ -257,7 +257,7 @@ public final class UnconfirmedSendLog {
     }
 
     /** Returns and forgets the reason why this sequence was rejected; null if it was not. */
-    public ClientErrorCodeAndText takeRejection(long sequence) {
+    public ErrorCodeAndText takeRejection(long sequence) {
         return rejections.isEmpty() ? null : rejections.remove(sequence);
     }
 

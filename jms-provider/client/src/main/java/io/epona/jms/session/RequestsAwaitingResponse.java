@@ -9,8 +9,8 @@ import java.util.function.IntSupplier;
 
 /** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
 public final class RequestsAwaitingResponse {
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
     private boolean isSealed;
@@ -18,7 +18,7 @@ public final class RequestsAwaitingResponse {
     private Request close;
 
     /** @param numbers supplies request numbers that are unique within the connection */
-    public RequestsAwaitingResponse(ClientFrameWriter writer, ClientSessionLock lock, IntSupplier numbers) {
+    public RequestsAwaitingResponse(FrameWriter writer, SessionLock lock, IntSupplier numbers) {
         this.writer = writer;
         this.lock = lock;
         this.numbers = numbers;
@@ -31,7 +31,7 @@ public final class RequestsAwaitingResponse {
         private final Runnable onAnswer;
         private int writeCount;
         private boolean isComplete;
-        private ClientErrorCodeAndText rejection;
+        private ErrorCodeAndText rejection;
 
         private Request(int number, OutgoingFrame frame, Runnable onAnswer) {
             this.number = number;
@@ -48,7 +48,7 @@ public final class RequestsAwaitingResponse {
         }
 
         /** Null if the request succeeded or is still pending. */
-        public ClientErrorCodeAndText rejection() {
+        public ErrorCodeAndText rejection() {
             return rejection;
         }
 
@@ -65,7 +65,7 @@ public final class RequestsAwaitingResponse {
             return writeCount > 1;
         }
 
-        private void write(ClientFrameWriter writer, boolean isAwaited) {
+        private void write(FrameWriter writer, boolean isAwaited) {
             writeCount++;
             if (isAwaited) {
                 writer.writeAwaited(frame);
@@ -148,7 +148,7 @@ public final class RequestsAwaitingResponse {
     }
 
     /** Completes a request. A response to a request that is no longer pending is ignored. */
-    public void complete(int number, ClientErrorCodeAndText refusal) {
+    public void complete(int number, ErrorCodeAndText refusal) {
         assert lock.isHeld();
         Request request = open.remove(number);
         if (request != null) {

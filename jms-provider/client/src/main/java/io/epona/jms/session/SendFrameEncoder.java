@@ -14,7 +14,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Encodes sends. While a send's frame is the last in the buffer, the session's next sends to the same destination join
  * it as a {@link MessageBatch}. No send waits for that: a batch is whatever accumulates until the next flush.
- * Guarded by the lock of the {@link ClientFrameWriter}.
+ * Guarded by the lock of the {@link FrameWriter}.
  */
 final class SendFrameEncoder {
     private static final int OVERHEAD =

@@ -3,9 +3,9 @@ package io.epona.jms.xa;
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
@@ -29,8 +29,8 @@ import javax.transaction.xa.XAResource;
 public final class SessionXaBranches {
     private final XaParticipantRegistry participants;
     private final int sessionNumber;
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final Owner owner;
     private final XaSessionTransport transport;
     private final SessionConsumerSet consumers;
@@ -70,8 +70,8 @@ public final class SessionXaBranches {
     public SessionXaBranches(
             int sessionNumber,
             EponaUri uri,
-            ClientFrameWriter writer,
-            ClientSessionLock lock,
+            FrameWriter writer,
+            SessionLock lock,
             Owner owner,
             XaSessionTransport transport,
             SendFlowControlWindow sends,
@@ -292,7 +292,7 @@ public final class SessionXaBranches {
      * @param requester that other session's writer; null if the broker must already have the parts
      * @return the number of parts, 0 if the session has failed
      */
-    int awaitParts(BranchXid xid, ClientFrameWriter requester) throws JMSException {
+    int awaitParts(BranchXid xid, FrameWriter requester) throws JMSException {
         lock.lock();
         try {
             List<SessionXaBranchPart> parts = ended.of(xid);
@@ -360,7 +360,7 @@ public final class SessionXaBranches {
         return sessionNumber;
     }
 
-    ClientFrameWriter writer() {
+    FrameWriter writer() {
         return writer;
     }
 

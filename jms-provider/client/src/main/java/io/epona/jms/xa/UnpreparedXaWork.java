@@ -3,9 +3,9 @@ package io.epona.jms.xa;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.SessionLock;
 import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
@@ -16,7 +16,7 @@ import io.epona.protocol.UriOption;
  * so that it can be replayed after a reconnect. Guarded by the session lock.
  */
 public final class UnpreparedXaWork {
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SendFlowControlWindow sends;
     private final EndedXaBranchParts ended;
     private final XaBranchResender resender;
@@ -29,8 +29,8 @@ public final class UnpreparedXaWork {
     UnpreparedXaWork(
             int sessionNumber,
             EponaUri uri,
-            ClientFrameWriter writer,
-            ClientSessionLock lock,
+            FrameWriter writer,
+            SessionLock lock,
             SendFlowControlWindow sends,
             EndedXaBranchParts ended) {
         this.lock = lock;

@@ -2,18 +2,18 @@ package io.epona.jms.xa;
 
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
-import io.epona.jms.session.ClientFrameWriter;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.OutgoingFrame;
 import java.util.ArrayDeque;
 
 /** Resends a session's unprepared XA work, in order, on a new link. Guarded by the session lock. */
 final class XaBranchResender {
     private final int sessionNumber;
-    private final ClientFrameWriter writer;
+    private final FrameWriter writer;
     private final SendFlowControlWindow sends;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
-    XaBranchResender(int sessionNumber, ClientFrameWriter writer, SendFlowControlWindow sends) {
+    XaBranchResender(int sessionNumber, FrameWriter writer, SendFlowControlWindow sends) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
         this.sends = sends;

@@ -1,8 +1,8 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientFrameWriter;
-import io.epona.jms.session.ClientSessionLock;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
@@ -15,15 +15,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * reports the same errors. Guarded by the session lock, except {@link #hasOpen}.
  */
 final class XaEndRequestTracker {
-    private final ClientFrameWriter writer;
-    private final ClientSessionLock lock;
+    private final FrameWriter writer;
+    private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
     private final boolean areEarly;
     /** The request numbers of unanswered early ends. */
     private final Set<Integer> open = ConcurrentHashMap.newKeySet();
 
-    XaEndRequestTracker(
-            EponaUri uri, ClientFrameWriter writer, ClientSessionLock lock, RequestsAwaitingResponse requests) {
+    XaEndRequestTracker(EponaUri uri, FrameWriter writer, SessionLock lock, RequestsAwaitingResponse requests) {
         this.writer = writer;
         this.lock = lock;
         this.requests = requests;
@@ -61,11 +60,11 @@ final class XaEndRequestTracker {
      *
      * @param requester that other session's writer, null for none
      */
-    boolean haveReachedBroker(List<SessionXaBranchPart> parts, ClientFrameWriter requester) {
+    boolean haveReachedBroker(List<SessionXaBranchPart> parts, FrameWriter requester) {
         return parts.stream().allMatch(part -> hasReachedBroker(part, requester));
     }
 
-    private boolean hasReachedBroker(SessionXaBranchPart part, ClientFrameWriter requester) {
+    private boolean hasReachedBroker(SessionXaBranchPart part, FrameWriter requester) {
         boolean isAnswered = !isOpen(part.endRequest().number());
         return isAnswered
                 || requester != null

@@ -1,7 +1,7 @@
 package io.epona.jms.xa;
 
-import io.epona.jms.session.ClientSessionLock;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
@@ -13,7 +13,7 @@ import javax.transaction.xa.XAException;
 /** Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any thread. */
 public final class XaRequestSender {
     private final int sessionNumber;
-    private final ClientSessionLock lock;
+    private final SessionLock lock;
     private final SessionXaBranches.Owner owner;
     private final RequestsAwaitingResponse requests;
     private final XaEndRequestTracker ends;
@@ -22,7 +22,7 @@ public final class XaRequestSender {
 
     XaRequestSender(
             int sessionNumber,
-            ClientSessionLock lock,
+            SessionLock lock,
             SessionXaBranches.Owner owner,
             RequestsAwaitingResponse requests,
             XaEndRequestTracker ends) {

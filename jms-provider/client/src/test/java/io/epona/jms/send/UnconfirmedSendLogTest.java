@@ -5,16 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.jms.session.ClientErrorCodeAndText;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnconfirmedSendLogTest {
-    private static final ClientErrorCodeAndText REFUSAL =
-            new ClientErrorCodeAndText(ErrorCode.RESOURCES_EXHAUSTED, "no room");
+    private static final ErrorCodeAndText REFUSAL = new ErrorCodeAndText(ErrorCode.RESOURCES_EXHAUSTED, "no room");
 
     private final UnconfirmedSendLog log = new UnconfirmedSendLog(10, new UnsettledSendClock(() -> 0));
 

@@ -6,21 +6,21 @@ import java.io.PrintWriter;
 import java.util.Locale;
 
 /**
- * The application server demo: the {@link DemoOrderProcessingScenario}'s server is killed under load and restarted.
+ * The application server demo: the {@link OrderProcessingScenario}'s server is killed under load and restarted.
  *
  * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently.
  */
 public final class ApplicationServerDemo implements Closeable {
     private final ApplicationServerDemoSettings settings;
     private final PrintWriter out;
-    private final DemoOrderProcessingScenario scenario;
+    private final OrderProcessingScenario scenario;
     private final long startNs = System.nanoTime();
 
     /** @throws IOException if there is no room for a temporary directory, or no free port */
     public ApplicationServerDemo(ApplicationServerDemoSettings settings, PrintWriter out) throws IOException {
         this.settings = settings;
         this.out = out;
-        scenario = new DemoOrderProcessingScenario(settings);
+        scenario = new OrderProcessingScenario(settings);
     }
 
     private void event(String text, Object... values) {

@@ -134,8 +134,7 @@ public final class ReloadingSslContext extends SSLContext {
             try {
                 read();
                 error = "";
-                LOGGER.info(
-                        "TLS certificate reloaded: file={}", tls.files().certificate());
+                LOGGER.info("TLS certificate reloaded: file={}", tls.files().certificate());
             } catch (TlsException e) {
                 if (!e.getMessage().equals(error)) {
                     LOGGER.warn("TLS reload failed, keeping the previous files: {}", e.getMessage());

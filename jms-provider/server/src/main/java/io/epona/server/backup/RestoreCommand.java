@@ -1,7 +1,7 @@
 package io.epona.server.backup;
 
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.tools.backup.DataDirectoryRestore;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException {

@@ -20,10 +20,10 @@ import io.epona.server.message.SendCommand;
 import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.text.InertLineWriter;
 import io.epona.server.text.SettingText;
@@ -57,8 +57,8 @@ import picocli.CommandLine.ScopeType;
             "2:usage error",
             "3:the broker could not start; see standard error"
         })
-public final class EponaCli implements CliStandardStreams.Owner {
-    private final CliStandardStreams streams;
+public final class EponaCli implements StandardStreams.Owner {
+    private final StandardStreams streams;
     private final BrokerSignals signals;
 
     @Option(
@@ -75,7 +75,7 @@ public final class EponaCli implements CliStandardStreams.Owner {
             description = "Show the version.")
     private boolean isVersionAsked;
 
-    private EponaCli(CliStandardStreams streams, BrokerSignals signals) {
+    private EponaCli(StandardStreams streams, BrokerSignals signals) {
         this.signals = signals;
         this.streams = streams;
     }
@@ -125,7 +125,7 @@ public final class EponaCli implements CliStandardStreams.Owner {
         Optional<BrokerProcessRunner> plain = FastRunArgumentParser.parse(environment, arguments);
         return plain.isPresent()
                 ? execute(plain.get(), signals)
-                : commandLine(new EponaCli(CliStandardStreams.ofProcess(), signals), arguments)
+                : commandLine(new EponaCli(StandardStreams.ofProcess(), signals), arguments)
                         .execute(arguments);
     }
 
@@ -145,7 +145,7 @@ public final class EponaCli implements CliStandardStreams.Owner {
 
     /** Runs a command in this process. */
     static int execute(String... arguments) {
-        return commandLine(CliStandardStreams.ofProcess(), arguments).execute(arguments);
+        return commandLine(StandardStreams.ofProcess(), arguments).execute(arguments);
     }
 
     /** Not a constant: loading these classes would delay the signal handlers. */
@@ -177,7 +177,7 @@ public final class EponaCli implements CliStandardStreams.Owner {
     }
 
     /** The parser for these arguments, ready to execute them. */
-    static CommandLine commandLine(CliStandardStreams streams, String... arguments) {
+    static CommandLine commandLine(StandardStreams streams, String... arguments) {
         return commandLine(new EponaCli(streams, new BrokerSignals()), arguments);
     }
 
@@ -227,7 +227,7 @@ public final class EponaCli implements CliStandardStreams.Owner {
                     "missing command, expected one of: "
                             + String.join(", ", command.getSubcommands().keySet()));
         }
-        CliLoggingOptions.of(command.getCommandSpec()).ifPresent(logging -> logging.apply(LogLevel.WARN));
+        LoggingOptions.of(command.getCommandSpec()).ifPresent(logging -> logging.apply(LogLevel.WARN));
         return new CommandLine.RunLast().execute(parsed);
     }
 
@@ -236,7 +236,7 @@ public final class EponaCli implements CliStandardStreams.Owner {
     }
 
     @Override
-    public CliStandardStreams streams() {
+    public StandardStreams streams() {
         return streams;
     }
 }

@@ -7,8 +7,8 @@ import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.server.BuildVersion;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliInterruptHook;
-import io.epona.server.shell.CliLoggingOptions;
+import io.epona.server.shell.InterruptHook;
+import io.epona.server.shell.LoggingOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,7 +75,7 @@ final class FailoverDemoCommand implements Callable<Integer> {
     private boolean isKept;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -112,7 +112,7 @@ final class FailoverDemoCommand implements Callable<Integer> {
     }
 
     private static int run(Closeable demo, DemoAction show) throws IOException, InterruptedException {
-        CliInterruptHook interruption = CliInterruptHook.arm(() -> close(demo));
+        InterruptHook interruption = InterruptHook.arm(() -> close(demo));
         try {
             return show.run() ? CliExitCode.OK : CliExitCode.FAILED;
         } finally {

@@ -8,8 +8,8 @@ import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.text.SettingText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -136,7 +136,7 @@ final class RunBrokerCommand implements Callable<Integer> {
     private boolean isUntilStdinEnds;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     private static final class SizeConverter implements ITypeConverter<Long> {
         @Override

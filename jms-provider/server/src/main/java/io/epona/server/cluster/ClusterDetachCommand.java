@@ -3,8 +3,8 @@ package io.epona.server.cluster;
 import io.epona.cluster.NodeToStandaloneConverter;
 import io.epona.logging.FileErrors;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class ClusterDetachCommand implements Callable<Integer> {
     private Path data;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException {

@@ -25,7 +25,7 @@ final class ConnectionsListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        CliReportPrinter table = new CliReportPrinter(
+        ReportPrinter table = new ReportPrinter(
                 "connections",
                 "",
                 HEADINGS,

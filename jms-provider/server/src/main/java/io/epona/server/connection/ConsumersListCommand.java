@@ -46,7 +46,7 @@ final class ConsumersListCommand implements Callable<Integer> {
         if (!destination.isEmpty()) {
             AdminCommandOptions.requireName(destination);
         }
-        CliReportPrinter table = new CliReportPrinter(
+        ReportPrinter table = new ReportPrinter(
                 "consumers",
                 destination,
                 HEADINGS,

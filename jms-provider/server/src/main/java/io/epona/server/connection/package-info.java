@@ -1,6 +1,6 @@
 /**
  * The commands {@code epona connections} and {@code epona consumers}.
  *
- * <p>Start with {@link io.epona.server.connection.CliReportPrinter}.
+ * <p>Start with {@link io.epona.server.connection.ReportPrinter}.
  */
 package io.epona.server.connection;

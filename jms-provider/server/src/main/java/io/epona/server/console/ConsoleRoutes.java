@@ -21,8 +21,8 @@ public final class ConsoleRoutes {
 
     /** Returns all routes. A route uses POST if and only if it changes something. */
     public static List<HttpRoute> routes(ServerConfiguration configuration) {
-        List<HttpRoute> routes = new ArrayList<>(ConsoleStaticFile.routes());
-        routes.addAll(ConsoleChartLibrary.routes());
+        List<HttpRoute> routes = new ArrayList<>(StaticFile.routes());
+        routes.addAll(ChartLibrary.routes());
         routes.addAll(configurationRoutes(configuration));
         routes.addAll(brokerRoutes());
         return routes;
@@ -30,11 +30,11 @@ public final class ConsoleRoutes {
 
     /** The routes for the broker's identity, its users and the settings of destinations. */
     private static List<HttpRoute> configurationRoutes(ServerConfiguration configuration) {
-        ConsoleUserApi users = new ConsoleUserApi();
-        ConsoleDestinationSettingsApi settings = new ConsoleDestinationSettingsApi(configuration);
+        UserApi users = new UserApi();
+        DestinationSettingsApi settings = new DestinationSettingsApi(configuration);
         return List.of(
-                new HttpRoute(GET, "/api/broker", new ConsoleIdentityApi(configuration)::identity),
-                new HttpRoute(GET, "/api/me", new ConsoleCallerApi()::describe),
+                new HttpRoute(GET, "/api/broker", new IdentityApi(configuration)::identity),
+                new HttpRoute(GET, "/api/me", new CallerApi()::describe),
                 new HttpRoute(GET, "/api/users", users::list),
                 new HttpRoute(GET, "/api/users/permissions", users::permissions),
                 new HttpRoute(GET, "/api/destinations/settings", settings::list),
@@ -55,7 +55,7 @@ public final class ConsoleRoutes {
     private static HttpRoute sendRoute() {
         return HttpRoute.post(
                         "/api/messages/send",
-                        new ConsoleSendApi()::send,
+                        new SendApi()::send,
                         "destination",
                         "bodyKind",
                         "priority",
@@ -68,13 +68,13 @@ public final class ConsoleRoutes {
     }
 
     private static List<HttpRoute> brokerRoutes() {
-        ConsoleBrokerApi broker = new ConsoleBrokerApi();
-        ConsoleClusterApi cluster = new ConsoleClusterApi();
-        ConsoleDestinationApi destinations = new ConsoleDestinationApi();
-        ConsoleMessageApi messages = new ConsoleMessageApi();
-        ConsoleSchedulingApi time = new ConsoleSchedulingApi();
-        ConsoleMessageSearchApi search = new ConsoleMessageSearchApi();
-        ConsoleXaTransactionApi transactions = new ConsoleXaTransactionApi();
+        BrokerApi broker = new BrokerApi();
+        ClusterApi cluster = new ClusterApi();
+        DestinationApi destinations = new DestinationApi();
+        MessageApi messages = new MessageApi();
+        SchedulingApi time = new SchedulingApi();
+        MessageSearchApi search = new MessageSearchApi();
+        XaTransactionApi transactions = new XaTransactionApi();
         List<HttpRoute> routes = new ArrayList<>(List.of(sendRoute()));
         routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpRouteCategory.DESTINATIONS));
         routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
@@ -125,8 +125,8 @@ public final class ConsoleRoutes {
         return routes;
     }
 
-    private static List<HttpRoute> subscriptionRoutes(ConsoleMessageApi messages) {
-        ConsoleSubscriptionApi api = new ConsoleSubscriptionApi();
+    private static List<HttpRoute> subscriptionRoutes(MessageApi messages) {
+        SubscriptionApi api = new SubscriptionApi();
         return List.of(
                 new HttpRoute(GET, "/api/subscriptions", api::list, HttpRouteCategory.DESTINATIONS),
                 new HttpRoute(

@@ -5,9 +5,9 @@ import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DefinitionsPlan;
@@ -86,7 +86,7 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
 
     private BrokerDefinitions readFile() throws IOException, CommandFailedException {
         try (TextLineReader lines = file == null
-                ? new TextLineReader(CliStandardStreams.of(spec).in(), "from=standardInput")
+                ? new TextLineReader(StandardStreams.of(spec).in(), "from=standardInput")
                 : TextLineReader.of(file)) {
             return DefinitionsFile.read(lines, spec.commandLine().getErr());
         }

@@ -3,9 +3,9 @@ package io.epona.server.definition;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,13 +31,13 @@ final class DefinitionsExportCommand implements Callable<Integer> {
     private BrokerLoginOptions broker;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         BrokerLogin login = BrokerLogin.of(broker.url(), broker.user(), broker.password());
         try (BrokerDefinitionsClient client = new BrokerDefinitionsClient(login);
-                PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+                PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             DefinitionsFile.write(client.read(), out);
         }
         return CliExitCode.OK;

@@ -8,8 +8,8 @@ import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.journal.JournalHealth;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     private final DoctorReport report = new DoctorReport();
 
@@ -112,19 +112,19 @@ public final class DoctorCommand implements Callable<Integer> {
                     Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
             Path journal = directory.resolve(JOURNAL);
             broker = BrokerPidLookup.pid(journal);
-            DoctorDiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
+            DiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
             if (Files.isDirectory(journal) && !isQuick) {
                 examine(journal, now);
             }
         }
         report.addFact("brokerPid", broker.orElse(null));
-        new DoctorSystemCheck(Path.of("/"), broker.map(String::valueOf).orElse("self"), report)
+        new SystemCheck(Path.of("/"), broker.map(String::valueOf).orElse("self"), report)
                 .run(
                         configuration.integer(ConfigKey.MAX_CONNECTIONS),
                         Runtime.getRuntime().maxMemory());
-        new DoctorSettingsCheck(configuration, report).run(broker.isPresent(), now);
+        new SettingsCheck(configuration, report).run(broker.isPresent(), now);
         if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
-            new DoctorClusterCheck(Path.of("/"), report).run(configuration, now);
+            new ClusterCheck(Path.of("/"), report).run(configuration, now);
         }
     }
 

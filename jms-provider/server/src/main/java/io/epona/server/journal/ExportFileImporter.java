@@ -2,9 +2,9 @@ package io.epona.server.journal;
 
 import io.epona.journal.JournalFailedException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliInterruptHook;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.tools.transfer.InvalidImportException;
 import jakarta.jms.JMSException;
@@ -49,7 +49,7 @@ final class ExportFileImporter {
         }
         survey.warnings().forEach(err::println);
         target = targets.open();
-        CliInterruptHook interruption = CliInterruptHook.arm(progress::finish);
+        InterruptHook interruption = InterruptHook.arm(progress::finish);
         try (MessageImportTarget closed = target) {
             closed.check(survey, err);
             copy();

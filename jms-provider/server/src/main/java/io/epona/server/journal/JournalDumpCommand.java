@@ -5,9 +5,9 @@ import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.TypoCorrection;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.tools.inspect.JournalEffectDescriber;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,7 +55,7 @@ final class JournalDumpCommand implements Callable<Integer> {
     private boolean withBodies;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
@@ -63,7 +63,7 @@ final class JournalDumpCommand implements Callable<Integer> {
         checkTypes(describer);
         PrintWriter err = spec.commandLine().getErr();
         ReadOnlyJournalInspector inspection = options.open();
-        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             JournalDump dump = new JournalDump(inspection, out, err, options.isJson(), describer);
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEndState end = inspection.read(dump);

@@ -104,8 +104,8 @@ final class JournalExport {
             RetainedMessageIndex history = scan.readHistory(groups, retained(source, state));
             try (OfflineMessageReader reader = new OfflineMessageReader(
                     journal.directory(), journal.inspection().segments())) {
-                ExportedMessageIterator messages = new ExportedMessageIterator(
-                        source, history, filter::includes, filter.isMessagesOnly(), nowMs);
+                ExportedMessageIterator messages =
+                        new ExportedMessageIterator(source, history, filter::includes, filter.isMessagesOnly(), nowMs);
                 if (!printMessages(messages, reader)) {
                     return false;
                 }

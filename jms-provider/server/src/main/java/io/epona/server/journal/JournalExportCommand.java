@@ -3,9 +3,9 @@ package io.epona.server.journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.PrivateFileModes;
 import io.epona.logging.FileErrors;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -54,7 +54,7 @@ final class JournalExportCommand implements Callable<Integer> {
     private Path file;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
@@ -62,11 +62,11 @@ final class JournalExportCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--history and --messages-only exclude each other");
         }
         if (file == null) {
-            return export(CliStandardStreams.of(spec).bufferedOut());
+            return export(StandardStreams.of(spec).bufferedOut());
         }
         FileChannel channel = createFile();
         try (channel) {
-            int exitCode = export(CliStandardStreams.buffered(Channels.newOutputStream(channel), file.toString()));
+            int exitCode = export(StandardStreams.buffered(Channels.newOutputStream(channel), file.toString()));
             try {
                 channel.force(true);
             } catch (IOException e) {

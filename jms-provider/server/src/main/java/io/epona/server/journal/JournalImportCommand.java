@@ -3,10 +3,10 @@ package io.epona.server.journal;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.NewDirectoryCheck;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -64,7 +64,7 @@ final class JournalImportCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     private static final class ImportTargetOptions {
         @Parameters(paramLabel = "DIR", description = "Data directory of a stopped broker; created if missing.")
@@ -107,7 +107,7 @@ final class JournalImportCommand implements Callable<Integer> {
         if (fromLine < 2) {
             throw new ParameterException(spec.commandLine(), "--from-line must be at least 2: value=" + fromLine);
         }
-        CliStandardStreams streams = CliStandardStreams.of(spec);
+        StandardStreams streams = StandardStreams.of(spec);
         ExportFileImporter.TargetFactory target = target();
         try (ExportFile source = ExportFile.open(file, streams.in(), fromLine, isMessagesOnly);
                 PrintWriter out = streams.bufferedOut()) {
@@ -125,7 +125,8 @@ final class JournalImportCommand implements Callable<Integer> {
             NewDirectoryCheck.rejectMisread(importTargetOptions.directory);
             return () -> JournalImportTarget.open(importTargetOptions.directory, InstantSource.system());
         }
-        RunningBrokerOptions broker = importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;
+        RunningBrokerOptions broker =
+                importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;
         String url = Optional.ofNullable(broker.url)
                 .or(BrokerLoginOptions::environmentUrl)
                 .orElseThrow(() -> new ParameterException(

@@ -2,10 +2,10 @@ package io.epona.server.journal;
 
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.NewDirectoryCheck;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,7 +45,7 @@ final class JournalRepairCommand implements Callable<Integer> {
     private Path target;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
@@ -53,7 +53,7 @@ final class JournalRepairCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         JournalRepair repair = new JournalRepair(options.directory(), options.path(), target, err);
         repair.run();
-        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             JournalRepairReport report = new JournalRepairReport(repair, target);
             if (options.isJson()) {
                 out.println(JsonWriter.of(report.fields()));

@@ -4,9 +4,9 @@ import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.inspect.IntactJournalGroupReader;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class JournalStatsCommand implements Callable<Integer> {
     private JournalToolOptions options;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
@@ -44,7 +44,7 @@ final class JournalStatsCommand implements Callable<Integer> {
         IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         JournalStatistics statistics = groups.read(() -> new JournalStatistics(progress));
         JournalEndState end = groups.end();
-        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             JournalStatisticsReport report = new JournalStatisticsReport(inspection, statistics, end);
             if (options.isJson()) {
                 out.println(JsonWriter.of(report.fields()));

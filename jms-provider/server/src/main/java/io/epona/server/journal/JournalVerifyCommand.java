@@ -7,10 +7,10 @@ import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.inspect.IntactJournalGroupReader;
 import io.epona.tools.inspect.OfflineConsistencyCheck;
@@ -48,11 +48,11 @@ final class JournalVerifyCommand implements Callable<Integer> {
     private JournalToolOptions options;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        try (PrintWriter out = CliStandardStreams.of(spec).bufferedOut()) {
+        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             return verify(out);
         }
     }

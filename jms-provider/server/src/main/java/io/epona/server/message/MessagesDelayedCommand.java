@@ -1,7 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -30,7 +30,7 @@ final class MessagesDelayedCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminCommandOptions.queueName(queue);
         try (EponaAdmin admin = options.connect()) {
-            new CliReportPrinter(
+            new ReportPrinter(
                             "delayedMessages",
                             queue,
                             HEADINGS,

@@ -1,7 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -33,7 +33,7 @@ final class MessagesTraceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connect()) {
-            new CliReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
+            new ReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
                     .print(admin, options);
         }
         return CliExitCode.OK;

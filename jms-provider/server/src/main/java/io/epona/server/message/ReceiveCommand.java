@@ -4,13 +4,13 @@ import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliInterruptHook;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUriParser;
+import io.epona.server.shell.InterruptHook;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
+import io.epona.server.shell.StandardStreams;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -79,7 +79,7 @@ public final class ReceiveCommand implements Callable<Integer> {
     private String clientId;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
@@ -90,12 +90,12 @@ public final class ReceiveCommand implements Callable<Integer> {
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "received");
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
-                CliStandardStreams.of(spec).out(),
-                CliStandardStreams.of(spec).isOutTerminal(),
+                StandardStreams.of(spec).out(),
+                StandardStreams.of(spec).isOutTerminal(),
                 progress,
                 count == null ? Long.MAX_VALUE : count,
                 isFollowing ? Long.MAX_VALUE : timeoutMs);
-        CliInterruptHook interruption = CliInterruptHook.arm(reception::stop);
+        InterruptHook interruption = InterruptHook.arm(reception::stop);
         try (Connection open = connection.connect()) {
             if (clientId != null) {
                 open.setClientID(clientId);

@@ -1,14 +1,14 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliInterruptHook;
-import io.epona.server.shell.CliLoggingOptions;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUriParser;
+import io.epona.server.shell.InterruptHook;
+import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.text.CliMessageBodySource;
+import io.epona.server.shell.StandardStreams;
+import io.epona.server.text.MessageBodySource;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -58,7 +58,7 @@ public final class SendCommand implements Callable<Integer> {
     private Mode mode;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     private static final class Input {
         @Option(
@@ -91,17 +91,17 @@ public final class SendCommand implements Callable<Integer> {
         String destination = connection.destination();
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "sent");
-        CliInterruptHook interruption = CliInterruptHook.arm(progress::finish);
-        try (CliMessageBodySource source = source();
+        InterruptHook interruption = InterruptHook.arm(progress::finish);
+        try (MessageBodySource source = source();
                 Connection open = connection.connect();
                 Session session =
                         open.createSession(isTransacted() ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
                 MessageProducer producer = session.createProducer(DestinationUriParser.of(session, destination))) {
             messages.configure(producer);
-            CliSendConfirmationTracker tracker = new CliSendConfirmationTracker(progress);
-            CliLineSender sender = isTransacted()
-                    ? new CliTransactedLineSender(session, producer, tracker, mode.batch)
-                    : new CliAsyncLineSender(producer, tracker, window());
+            SendConfirmationTracker tracker = new SendConfirmationTracker(progress);
+            LineSender sender = isTransacted()
+                    ? new TransactedLineSender(session, producer, tracker, mode.batch)
+                    : new AsyncLineSender(producer, tracker, window());
             progress.start();
             sendAll(source, session, sender, tracker);
             progress.finish();
@@ -112,8 +112,7 @@ public final class SendCommand implements Callable<Integer> {
         return CliExitCode.OK;
     }
 
-    private void sendAll(
-            CliMessageBodySource source, Session session, CliLineSender sender, CliSendConfirmationTracker tracker)
+    private void sendAll(MessageBodySource source, Session session, LineSender sender, SendConfirmationTracker tracker)
             throws JMSException, IOException, InterruptedException {
         try {
             String body = source.next();
@@ -126,13 +125,13 @@ public final class SendCommand implements Callable<Integer> {
         }
     }
 
-    private CliMessageBodySource source() throws IOException {
+    private MessageBodySource source() throws IOException {
         if (input != null && input.count != null) {
-            return CliMessageBodySource.generated(input.count, size);
+            return MessageBodySource.generated(input.count, size);
         }
         return input == null
-                ? CliMessageBodySource.input(CliStandardStreams.of(spec).in())
-                : CliMessageBodySource.file(input.file);
+                ? MessageBodySource.input(StandardStreams.of(spec).in())
+                : MessageBodySource.file(input.file);
     }
 
     private boolean isTransacted() {

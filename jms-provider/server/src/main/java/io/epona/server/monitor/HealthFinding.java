@@ -58,7 +58,8 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
         List<HealthFinding> findings = new ArrayList<>();
         brokerStatusSnapshot.cluster().map(ClusterHealthFindings::in).ifPresent(findings::addAll);
         // A leader's failed reload is among the findings of its cluster.
-        if (brokerStatusSnapshot.cluster()
+        if (brokerStatusSnapshot
+                .cluster()
                 .filter(cluster -> !cluster.self().reloadError().isEmpty())
                 .isEmpty()) {
             addReload(brokerStatusSnapshot.status(), findings);

@@ -1,7 +1,7 @@
 package io.epona.server.schedule;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.connection.CliReportPrinter;
+import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -25,7 +25,7 @@ final class SchedulesListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connect()) {
-            new CliReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
+            new ReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
                     .print(admin, options);
         }
         return CliExitCode.OK;

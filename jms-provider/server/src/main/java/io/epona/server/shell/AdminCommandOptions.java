@@ -24,7 +24,7 @@ public final class AdminCommandOptions {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     public boolean isJson() {
         return isJson;
@@ -49,7 +49,7 @@ public final class AdminCommandOptions {
 
     /** Buffered standard output, for a listing. The caller closes it. */
     public PrintWriter output() {
-        return CliStandardStreams.of(command).bufferedOut();
+        return StandardStreams.of(command).bufferedOut();
     }
 
     public BrokerLoginOptions broker() {

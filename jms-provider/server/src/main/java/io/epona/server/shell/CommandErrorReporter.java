@@ -29,8 +29,8 @@ public final class CommandErrorReporter {
     /** Reports a failure, with its stack trace if {@code --verbose} was given. */
     public static int onFailure(Exception e, CommandLine command, ParseResult parsed) {
         int exitCode = onFailure(e, command.getErr());
-        if (CliLoggingOptions.of(command.getCommandSpec())
-                .filter(CliLoggingOptions::isVerbose)
+        if (LoggingOptions.of(command.getCommandSpec())
+                .filter(LoggingOptions::isVerbose)
                 .isPresent()) {
             LoggerFactory.getLogger(CommandErrorReporter.class).error("command failed", e);
         }

@@ -2,8 +2,8 @@ package io.epona.server.transaction;
 
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliLoggingOptions;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.LoggingOptions;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
@@ -27,7 +27,7 @@ final class XaResolveCommandOptions {
     private boolean isJson;
 
     @Mixin
-    private CliLoggingOptions logging;
+    private LoggingOptions logging;
 
     /** Sends the decision to the broker, and prints the outcome. */
     int execute(BranchVerb verb, String result) throws CommandFailedException, JMSException, IOException {

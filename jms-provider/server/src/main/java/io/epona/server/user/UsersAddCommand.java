@@ -4,9 +4,9 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.server.shell.CliExitCode;
-import io.epona.server.shell.CliStandardStreams;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PasswordReader;
+import io.epona.server.shell.StandardStreams;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -100,7 +100,7 @@ final class UsersAddCommand implements Callable<Integer> {
         } else if (passwordFile != null) {
             return PasswordReader.ofFile(passwordFile);
         } else if (console == null) {
-            return PasswordReader.ofInput(CliStandardStreams.of(spec).in());
+            return PasswordReader.ofInput(StandardStreams.of(spec).in());
         }
         String password = PasswordReader.ofConsole(console, "Password for " + name);
         if (!password.equals(PasswordReader.ofConsole(console, "Repeat password"))) {

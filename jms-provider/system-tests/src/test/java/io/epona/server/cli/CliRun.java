@@ -2,7 +2,7 @@ package io.epona.server.cli;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.epona.server.shell.CliStandardStreams;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.InertLineWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,8 +28,8 @@ public record CliRun(int exitCode, List<String> out, List<String> err) {
     public static CliRun run(FileSystem files, String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
-        CliStandardStreams streams =
-                new CliStandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
+        StandardStreams streams =
+                new StandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
         // A command sets the log level for the whole JVM.
         Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
         Level level = logger.getLevel();

@@ -92,8 +92,9 @@ class ConsoleBrowserTest {
     @Test
     void shouldShowProblemsOnTheFirstScreen() throws Exception {
         HttpRoute troubled = new HttpRoute("GET", "/api/overview", request -> {
-            BrokerStatusSnapshot brokerStatusSnapshot = BrokerStatusSnapshot.of(request.connection().admin());
-            return ConsoleBrokerApi.overview(trouble(brokerStatusSnapshot));
+            BrokerStatusSnapshot brokerStatusSnapshot =
+                    BrokerStatusSnapshot.of(request.connection().admin());
+            return BrokerApi.overview(trouble(brokerStatusSnapshot));
         });
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null, troubled).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {

@@ -42,8 +42,7 @@ class ConsoleRoutesTest {
     private Path directory;
 
     static Map<?, ?> description() throws IOException, JMSException {
-        String text = bodyOf(
-                ConsoleStaticFile.ALL.get(ConsoleStaticFile.ALL.size() - 1).answer());
+        String text = bodyOf(StaticFile.ALL.get(StaticFile.ALL.size() - 1).answer());
         return (Map<?, ?>) JsonSchemaCheck.parse(text);
     }
 
@@ -292,7 +291,7 @@ class ConsoleRoutesTest {
     void shouldServeEveryReferencedFileAndInsertTextAsText() throws Exception {
         Set<String> there = ConsoleRoutes.routes().stream().map(HttpRoute::path).collect(Collectors.toSet());
         int count = 0;
-        for (ConsoleStaticFile file : ConsoleStaticFile.ALL) {
+        for (StaticFile file : StaticFile.ALL) {
             String text = bodyOf(file.answer());
             assertFalse(text.contains("innerHTML") || text.contains("insertAdjacentHTML"), file.name());
             Matcher names = FILE.matcher(text);

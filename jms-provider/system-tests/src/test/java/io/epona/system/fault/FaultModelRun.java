@@ -1,8 +1,8 @@
 package io.epona.system.fault;
 
 import io.epona.system.model.ProcessDriver;
-import io.epona.testing.driver.ModelTestBrokerDriver;
-import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelViolation;
 import io.epona.testing.scenario.ModelTestRunner;
@@ -38,7 +38,7 @@ final class FaultModelRun {
 
     private static Set<ModelTestFeature> featuresOf(long seed) {
         Set<ModelTestFeature> features = EnumSet.noneOf(ModelTestFeature.class);
-        Function<ModelTestBrokerSetup, ModelTestBrokerDriver> probe = setup -> {
+        Function<BrokerSetup, BrokerDriver> probe = setup -> {
             features.addAll(setup.features());
             throw new CancellationException("only the setup is wanted");
         };

@@ -34,7 +34,8 @@ public abstract class JmsTest {
     protected void startBroker() throws Exception {
         BrokerBuilder brokerBuilder = store(EponaBroker.builder()).port(port).vmName(vmName);
         broker = isTwin()
-                ? twin.start(brokerBuilder, directory, store(EponaBroker.builder()).port(0), directory.resolve("twin"))
+                ? twin.start(
+                        brokerBuilder, directory, store(EponaBroker.builder()).port(0), directory.resolve("twin"))
                 : brokerBuilder.start();
     }
 

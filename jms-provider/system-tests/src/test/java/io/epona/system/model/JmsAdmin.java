@@ -8,14 +8,14 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.driver.ModelSelector;
-import io.epona.testing.driver.ModelTestAdminDriver;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestObservedDelivery;
-import io.epona.testing.driver.ModelTestObservedDestination;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.ObservedDestination;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Performs the model's administrative operations through {@link EponaAdmin}. */
-final class JmsAdmin implements ModelTestAdminDriver {
+final class JmsAdmin implements AdminDriver {
     private static final LongConsumer NO_PROGRESS = count -> {};
     private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -57,7 +57,7 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse create(ModelDestinationName destination) {
+    public BrokerResponse create(ModelDestinationName destination) {
         return JmsCall.attempt(
                 destination.isTopic()
                         ? () -> admin.createTopic(destination.name())
@@ -65,14 +65,14 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
+    public BrokerResponse delete(ModelDestinationName destination, boolean isForced, Set<Integer> closed) {
         String name = destination.name();
         return JmsCall.count(
                 () -> destination.isTopic() ? admin.deleteTopic(name, isForced) : admin.deleteQueue(name, isForced));
     }
 
     @Override
-    public ModelTestBrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes) {
+    public BrokerResponse setProperties(ModelDestinationName destination, Map<String, String> changes) {
         return JmsCall.attempt(
                 destination.isTopic()
                         ? () -> admin.setTopicProperties(destination.name(), true, changes)
@@ -80,20 +80,20 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit) {
+    public BrokerResponse purge(ModelDestinationName queue, ModelSelector selector, int limit) {
         return JmsCall.count(() ->
                 admin.purge(queue.name(), selector.text(), limit, NO_PROGRESS).count());
     }
 
     @Override
-    public ModelTestBrokerResponse move(
+    public BrokerResponse move(
             ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
         return JmsCall.count(() -> admin.move(queue.name(), target.name(), selector.text(), limit, NO_PROGRESS)
                 .count());
     }
 
     @Override
-    public ModelTestBrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
+    public BrokerResponse reschedule(ModelDestinationName queue, ModelSelector selector, long dueMs) {
         DelayedMessages delayed = JmsCall.get(() -> admin.delayed(queue.name()));
         Instant due = dueMs == 0 ? null : clock.future(dueMs);
         return JmsCall.count(() -> (dueMs < 0
@@ -103,7 +103,7 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse replay(
+    public BrokerResponse replay(
             ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
         Replay replay =
                 new Replay(!source.isTopic(), source.name(), clock.start(), null, selector.text(), target.name());
@@ -111,14 +111,13 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse seek(String clientId, String subscription, long fromMs) {
+    public BrokerResponse seek(String clientId, String subscription, long fromMs) {
         return JmsCall.attempt(() -> admin.seek(clientId, subscription, clock.point(fromMs)));
     }
 
     @Override
-    public List<ModelTestObservedDelivery> browseSubscription(
-            String clientId, String subscription, ModelSelector selector) {
-        List<ModelTestObservedDelivery> browsed = new ArrayList<>();
+    public List<ObservedDelivery> browseSubscription(String clientId, String subscription, ModelSelector selector) {
+        List<ObservedDelivery> browsed = new ArrayList<>();
         JmsCall.run(() -> {
             Enumeration<Message> all = admin.durableSubscriptions().browse(clientId, subscription, selector.text());
             while (all.hasMoreElements()) {
@@ -129,8 +128,7 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse purgeSubscription(
-            String clientId, String subscription, ModelSelector selector, int limit) {
+    public BrokerResponse purgeSubscription(String clientId, String subscription, ModelSelector selector, int limit) {
         awaitCaughtUp(clientId, subscription);
         return JmsCall.count(() -> admin.durableSubscriptions()
                 .purge(clientId, subscription, selector.text(), limit, NO_PROGRESS)
@@ -138,7 +136,7 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse deleteSubscription(String clientId, String subscription, boolean isForced) {
+    public BrokerResponse deleteSubscription(String clientId, String subscription, boolean isForced) {
         awaitCaughtUp(clientId, subscription);
         return JmsCall.count(() -> admin.durableSubscriptions().delete(clientId, subscription, isForced));
     }
@@ -154,7 +152,7 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse createSchedule(ModelScheduleSpec schedule) {
+    public BrokerResponse createSchedule(ModelScheduleSpec schedule) {
         return JmsCall.attempt(() -> admin.createSchedule(new Schedule(
                 schedule.name(),
                 SELDOM,
@@ -165,21 +163,20 @@ final class JmsAdmin implements ModelTestAdminDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse deleteSchedule(String name) {
+    public BrokerResponse deleteSchedule(String name) {
         return JmsCall.attempt(() -> admin.deleteSchedule(name));
     }
 
     @Override
-    public Map<ModelDestinationName, ModelTestObservedDestination> destinations() {
-        Map<ModelDestinationName, ModelTestObservedDestination> states = new HashMap<>();
+    public Map<ModelDestinationName, ObservedDestination> destinations() {
+        Map<ModelDestinationName, ObservedDestination> states = new HashMap<>();
         for (DestinationInfo info : JmsCall.get(() -> admin.destinations(""))) {
             if (info.name().startsWith(ModelBroker.FOREIGN_PREFIX)) {
                 continue;
             }
             states.put(
                     new ModelDestinationName(info.name(), !info.isQueue()),
-                    new ModelTestObservedDestination(
-                            info.messages(), info.inFlight(), info.delayed(), info.properties()));
+                    new ObservedDestination(info.messages(), info.inFlight(), info.delayed(), info.properties()));
         }
         return states;
     }

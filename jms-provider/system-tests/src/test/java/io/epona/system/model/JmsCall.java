@@ -1,6 +1,6 @@
 package io.epona.system.model;
 
-import io.epona.testing.driver.ModelTestBrokerResponse;
+import io.epona.testing.driver.BrokerResponse;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import javax.transaction.xa.XAException;
@@ -33,17 +33,17 @@ interface JmsCall<T> {
     }
 
     /** Makes a call that the broker may reject, and that yields a count. */
-    static ModelTestBrokerResponse count(JmsCall<Long> call) {
+    static BrokerResponse count(JmsCall<Long> call) {
         return get(() -> {
             try {
-                return new ModelTestBrokerResponse(call.call(), null);
+                return new BrokerResponse(call.call(), null);
             } catch (JMSException | XAException e) {
-                return ModelTestBrokerResponse.rejected(e.toString());
+                return BrokerResponse.rejected(e.toString());
             }
         });
     }
 
-    static ModelTestBrokerResponse attempt(Action action) {
+    static BrokerResponse attempt(Action action) {
         return count(() -> {
             action.run();
             return 0L;

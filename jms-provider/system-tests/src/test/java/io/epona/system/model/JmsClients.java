@@ -2,16 +2,16 @@ package io.epona.system.model;
 
 import io.epona.jms.EponaJms;
 import io.epona.server.cli.CliRun;
+import io.epona.testing.driver.BrokerResponse;
+import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
-import io.epona.testing.driver.ModelTestBrokerResponse;
-import io.epona.testing.driver.ModelTestClientDriver;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestObservedDelivery;
 import io.epona.testing.driver.ModelXaBranchDecision;
+import io.epona.testing.driver.ObservedDelivery;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -34,7 +34,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** Performs the model's client operations through the JMS API. */
-final class JmsClients implements ModelTestClientDriver {
+final class JmsClients implements ClientDriver {
     private final ModelBroker broker;
     private final JmsMessages messages;
     private final ModelClock clock;
@@ -47,7 +47,7 @@ final class JmsClients implements ModelTestClientDriver {
     /** Every message that was received, by the tag of its delivery. */
     private final List<jakarta.jms.Message> received = new ArrayList<>();
 
-    private final List<ModelTestObservedDelivery> deliveries = new ArrayList<>();
+    private final List<ObservedDelivery> deliveries = new ArrayList<>();
 
     /**
      * Names go into Xids, which must differ between runs: a closed connection with an active branch stays known to the
@@ -90,8 +90,8 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public List<ModelTestBrokerResponse> send(ModelSessionId id, List<ModelMessage> sent) {
-        List<ModelTestBrokerResponse> results = sent.stream()
+    public List<BrokerResponse> send(ModelSessionId id, List<ModelMessage> sent) {
+        List<BrokerResponse> results = sent.stream()
                 .map(message -> JmsCall.attempt(() -> messages.send(session(id), message, clock.nowMs())))
                 .toList();
         JmsCall.run(applications[id.client()]::roundTrip);
@@ -107,7 +107,7 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse commit(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
+    public BrokerResponse commit(ModelSessionId id, List<ObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
         return JmsCall.attempt(() -> {
             switch (id.mode()) {
@@ -118,14 +118,14 @@ final class JmsClients implements ModelTestClientDriver {
         });
     }
 
-    private void acknowledge(List<ModelTestObservedDelivery> consumed) throws JMSException {
-        for (ModelTestObservedDelivery delivery : consumed) {
+    private void acknowledge(List<ObservedDelivery> consumed) throws JMSException {
+        for (ObservedDelivery delivery : consumed) {
             received.get((int) delivery.tag()).acknowledge();
         }
     }
 
     @Override
-    public void rollBack(ModelSessionId id, List<ModelTestObservedDelivery> seen) {
+    public void rollBack(ModelSessionId id, List<ObservedDelivery> seen) {
         JmsApplication application = applications[id.client()];
         JmsCall.run(() -> {
             switch (id.mode()) {
@@ -154,13 +154,13 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse prepare(ModelSessionId id, List<ModelTestObservedDelivery> consumed) {
+    public BrokerResponse prepare(ModelSessionId id, List<ObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
         return JmsCall.attempt(() -> application.resource().prepare(application.endBranch()));
     }
 
     @Override
-    public ModelTestBrokerResponse decide(String branch, ModelXaBranchDecision decision) {
+    public BrokerResponse decide(String branch, ModelXaBranchDecision decision) {
         return switch (decision) {
             case COMMIT -> JmsCall.attempt(() -> operator.resource().commit(JmsApplication.xid(branch), false));
             case ROLLBACK -> JmsCall.attempt(() -> operator.resource().rollback(JmsApplication.xid(branch)));
@@ -170,13 +170,11 @@ final class JmsClients implements ModelTestClientDriver {
         };
     }
 
-    private ModelTestBrokerResponse decideByCommand(String branch, String verb) {
+    private BrokerResponse decideByCommand(String branch, String verb) {
         String xid = JmsApplication.xid(branch).toString();
         CliRun decided = CliRun.run("", "tx", verb, xid, "--url", broker.uri());
         JmsCall.attempt(() -> operator.resource().forget(JmsApplication.xid(branch)));
-        return decided.exitCode() == 0
-                ? ModelTestBrokerResponse.ACCEPTED
-                : ModelTestBrokerResponse.rejected(decided.toString());
+        return decided.exitCode() == 0 ? BrokerResponse.ACCEPTED : BrokerResponse.rejected(decided.toString());
     }
 
     @Override
@@ -187,7 +185,7 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse open(ModelConsumerSpec spec) {
+    public BrokerResponse open(ModelConsumerSpec spec) {
         return JmsCall.attempt(() -> consumers.put(spec.id(), new Open(spec.session(), create(spec))));
     }
 
@@ -209,7 +207,7 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public void close(int consumer, List<ModelTestObservedDelivery> seen) {
+    public void close(int consumer, List<ObservedDelivery> seen) {
         JmsCall.run(consumers.remove(consumer).consumer()::close);
     }
 
@@ -230,21 +228,21 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public List<ModelTestObservedDelivery> takeDeliveries() {
-        List<ModelTestObservedDelivery> taken = List.copyOf(deliveries);
+    public List<ObservedDelivery> takeDeliveries() {
+        List<ObservedDelivery> taken = List.copyOf(deliveries);
         deliveries.clear();
         return taken;
     }
 
     @Override
-    public void forget(List<ModelTestObservedDelivery> gone) {
+    public void forget(List<ObservedDelivery> gone) {
         // They are settled with whatever their session settles next.
     }
 
     @Override
-    public List<ModelTestObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
+    public List<ObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
         Session session = operator.session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
-        List<ModelTestObservedDelivery> browsed = new ArrayList<>();
+        List<ObservedDelivery> browsed = new ArrayList<>();
         JmsCall.run(() -> {
             try (QueueBrowser browser = session.createBrowser(session.createQueue(queue.name()), selector.text())) {
                 for (Enumeration<?> all = browser.getEnumeration(); all.hasMoreElements(); ) {
@@ -256,7 +254,7 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse unsubscribe(int client, String subscription) {
+    public BrokerResponse unsubscribe(int client, String subscription) {
         return JmsCall.attempt(() -> applications[client]
                 .session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE)
                 .unsubscribe(subscription));
@@ -267,14 +265,18 @@ final class JmsClients implements ModelTestClientDriver {
         Session session = applications[client].session(ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         messages.temporaries.put(
                 modelDestinationName,
-                JmsCall.get(() -> modelDestinationName.isTopic() ? session.createTemporaryTopic() : session.createTemporaryQueue()));
+                JmsCall.get(() -> modelDestinationName.isTopic()
+                        ? session.createTemporaryTopic()
+                        : session.createTemporaryQueue()));
     }
 
     @Override
-    public ModelTestBrokerResponse deleteTemporary(int client, ModelDestinationName modelDestinationName) {
+    public BrokerResponse deleteTemporary(int client, ModelDestinationName modelDestinationName) {
         Destination temporary = messages.temporaries.get(modelDestinationName);
         return JmsCall.attempt(
-                modelDestinationName.isTopic() ? ((TemporaryTopic) temporary)::delete : ((TemporaryQueue) temporary)::delete);
+                modelDestinationName.isTopic()
+                        ? ((TemporaryTopic) temporary)::delete
+                        : ((TemporaryQueue) temporary)::delete);
     }
 
     @Override
@@ -285,7 +287,7 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public ModelTestBrokerResponse sendBlocked(ModelSessionId session, ModelMessage message, Runnable action) {
+    public BrokerResponse sendBlocked(ModelSessionId session, ModelMessage message, Runnable action) {
         throw unsupported(ModelTestFeature.VIRTUAL_TIME);
     }
 
@@ -295,13 +297,12 @@ final class JmsClients implements ModelTestClientDriver {
     }
 
     @Override
-    public void giveBack(ModelTestObservedDelivery delivery, boolean isExpired) {
+    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
         throw unsupported(ModelTestFeature.PREFETCH);
     }
 
     @Override
-    public List<ModelTestObservedDelivery> load(
-            List<ModelTestObservedDelivery> loaded, ModelSessionId session, int consumer) {
+    public List<ObservedDelivery> load(List<ObservedDelivery> loaded, ModelSessionId session, int consumer) {
         throw unsupported(ModelTestFeature.CONNECTION_CONSUMERS);
     }
 

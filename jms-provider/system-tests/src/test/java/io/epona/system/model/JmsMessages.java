@@ -3,7 +3,7 @@ package io.epona.system.model;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
-import io.epona.testing.driver.ModelTestObservedDelivery;
+import io.epona.testing.driver.ObservedDelivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -34,7 +34,9 @@ final class JmsMessages {
         if (modelDestinationName.isTemporary()) {
             return temporaries.get(modelDestinationName);
         }
-        return modelDestinationName.isTopic() ? session.createTopic(modelDestinationName.name()) : session.createQueue(modelDestinationName.name());
+        return modelDestinationName.isTopic()
+                ? session.createTopic(modelDestinationName.name())
+                : session.createQueue(modelDestinationName.name());
     }
 
     private ModelDestinationName address(Destination destination) throws JMSException {
@@ -52,7 +54,8 @@ final class JmsMessages {
         BytesMessage sent = session.createBytesMessage();
         sent.writeBytes(message.body().bytes());
         sent.setStringProperty(ModelMessage.ID, message.id());
-        for (Map.Entry<String, String> property : message.properties().properties().entrySet()) {
+        for (Map.Entry<String, String> property :
+                message.properties().properties().entrySet()) {
             sent.setStringProperty(property.getKey(), property.getValue());
         }
         try (MessageProducer producer = session.createProducer(null)) {
@@ -76,7 +79,7 @@ final class JmsMessages {
         return timeMs == 0 ? 0 : (timeMs - nowMs) * TIME_FACTOR;
     }
 
-    ModelTestObservedDelivery delivery(int consumer, long tag, jakarta.jms.Message message) throws JMSException {
+    ObservedDelivery delivery(int consumer, long tag, jakarta.jms.Message message) throws JMSException {
         Map<String, String> properties = new TreeMap<>();
         for (Enumeration<?> names = message.getPropertyNames(); names.hasMoreElements(); ) {
             String name = (String) names.nextElement();
@@ -84,12 +87,12 @@ final class JmsMessages {
         }
         properties.keySet().removeAll(PROVIDERS_OWN);
         byte[] body = message.getBody(byte[].class);
-        return new ModelTestObservedDelivery(
+        return new ObservedDelivery(
                 consumer,
                 tag,
                 message.getIntProperty("JMSXDeliveryCount"),
                 address(message.getJMSDestination()),
-                new ModelTestObservedDelivery.Headers(
+                new ObservedDelivery.Headers(
                         message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT,
                         message.getJMSPriority(),
                         message.getJMSExpiration() != 0),

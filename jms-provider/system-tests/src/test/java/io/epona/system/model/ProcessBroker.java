@@ -3,7 +3,7 @@ package io.epona.system.model;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.CliRun;
 import io.epona.testing.Ports;
-import io.epona.testing.driver.ModelTestBrokerSetup;
+import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelViolation;
 import java.nio.file.Files;
@@ -29,12 +29,12 @@ final class ProcessBroker implements ModelBroker {
     private volatile CliProcess process;
 
     /** @param directory an empty one */
-    ProcessBroker(ModelTestBrokerSetup setup, Path directory) {
+    ProcessBroker(BrokerSetup setup, Path directory) {
         this(setup, directory, LEAVE_DATA);
     }
 
     /** @param whileStopped receives the data directory in the middle of each restart */
-    ProcessBroker(ModelTestBrokerSetup setup, Path directory, Consumer<Path> whileStopped) {
+    ProcessBroker(BrokerSetup setup, Path directory, Consumer<Path> whileStopped) {
         this.whileStopped = whileStopped;
         data = directory.resolve("data");
         config = directory.resolve("epona.properties");

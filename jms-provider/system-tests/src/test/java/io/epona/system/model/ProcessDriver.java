@@ -1,13 +1,13 @@
 package io.epona.system.model;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.testing.driver.ModelTestAdminDriver;
-import io.epona.testing.driver.ModelTestBrokerDriver;
-import io.epona.testing.driver.ModelTestBrokerSetup;
-import io.epona.testing.driver.ModelTestClientDriver;
-import io.epona.testing.driver.ModelTestFaultDriver;
+import io.epona.testing.driver.AdminDriver;
+import io.epona.testing.driver.BrokerDriver;
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ClientDriver;
+import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.ModelTestFeature;
-import io.epona.testing.driver.ModelTestRestartKind;
+import io.epona.testing.driver.RestartKind;
 import io.epona.testing.model.ModelViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs the model's operations through the real client against broker processes, which fail now and then. */
-public final class ProcessDriver implements ModelTestBrokerDriver, ModelTestFaultDriver {
+public final class ProcessDriver implements BrokerDriver, FaultDriver {
     /** All that needs neither control of the broker's clock and disk, nor of single frames. */
     public static final Set<ModelTestFeature> FEATURES = EnumSet.complementOf(EnumSet.of(
             ModelTestFeature.VIRTUAL_TIME,
@@ -51,7 +51,7 @@ public final class ProcessDriver implements ModelTestBrokerDriver, ModelTestFaul
     /** Null unless the broker is about to be killed. */
     private CompletableFuture<Void> crash;
 
-    ProcessDriver(ModelTestBrokerSetup setup, Path parent) {
+    ProcessDriver(BrokerSetup setup, Path parent) {
         this(
                 new ProcessBroker(setup, JmsCall.get(() -> Files.createTempDirectory(parent, "run"))),
                 setup.isCompressing());
@@ -68,17 +68,17 @@ public final class ProcessDriver implements ModelTestBrokerDriver, ModelTestFaul
     }
 
     @Override
-    public ModelTestClientDriver clients() {
+    public ClientDriver clients() {
         return clients;
     }
 
     @Override
-    public ModelTestAdminDriver admin() {
+    public AdminDriver admin() {
         return admin;
     }
 
     @Override
-    public ModelTestFaultDriver faults() {
+    public FaultDriver faults() {
         return this;
     }
 
@@ -107,11 +107,11 @@ public final class ProcessDriver implements ModelTestBrokerDriver, ModelTestFaul
     }
 
     @Override
-    public void restart(ModelTestRestartKind how, Set<Integer> lostClients) {
-        if (how == ModelTestRestartKind.RESTORE) {
+    public void restart(RestartKind how, Set<Integer> lostClients) {
+        if (how == RestartKind.RESTORE) {
             broker.restoreFromBackup();
         } else {
-            broker.restart(how == ModelTestRestartKind.GRACEFUL);
+            broker.restart(how == RestartKind.GRACEFUL);
         }
         awaitClients();
     }

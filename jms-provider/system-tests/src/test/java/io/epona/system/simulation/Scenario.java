@@ -1,7 +1,7 @@
 package io.epona.system.simulation;
 
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationSettings;
@@ -178,7 +178,7 @@ record Scenario(
                 + (has(Feature.COMPRESSION) && random.nextBoolean() ? "&compression=lz4" : "");
     }
 
-    BrokerCoreSettings drawCoreSettings(Random random) {
+    CoreSettings drawCoreSettings(Random random) {
         DeliveryPolicy endless = new DeliveryPolicy(0, 0, 1, 0, 0, "", "");
         DestinationSettings destinations = DestinationSettings.DEFAULT
                 .with(Source.REFUSING.label(), endless, limit(DestinationLimits.AtLimit.REFUSE))
@@ -189,18 +189,18 @@ record Scenario(
                 has(Feature.CATCH_UP) ? 256 * KIB : oneOf(random, List.of(64 * KIB, 2 * MIB)),
                 oneOf(random, List.of(1, 30_000, MIB)),
                 1_000);
-        return new BrokerCoreSettings(
+        return new CoreSettings(
                 limits,
                 graceMs,
                 true,
                 durability,
                 destinations,
                 has(Feature.PERMISSIONS) ? users("granted.txt") : Users.none(),
-                new BrokerCoreSettings.XaSettings(
+                new CoreSettings.XaSettings(
                         isHealthy() ? HOUR_MS : oneOf(random, List.of(8_000, 300_000)), retentionMs()),
-                BrokerCoreSettings.MAX_HEARTBEAT_MS,
+                CoreSettings.MAX_HEARTBEAT_MS,
                 has(Feature.SMALL_HEAP) ? MIB : 1024L * MIB,
-                has(Feature.TINY_TABLES) ? 2 : BrokerCoreSettings.REJECTION_LIMIT,
+                has(Feature.TINY_TABLES) ? 2 : CoreSettings.REJECTION_LIMIT,
                 QueueEntryChunk.CAPACITY);
     }
 

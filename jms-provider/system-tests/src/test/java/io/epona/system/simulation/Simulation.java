@@ -3,7 +3,7 @@ package io.epona.system.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Durability;
 import io.epona.system.simulation.history.Failure;
@@ -65,7 +65,7 @@ final class Simulation implements AutoCloseable {
         network = new SimulatedNetwork(scheduler);
         workload = new Workload(scenario, scheduler, new Observer(scheduler, scenario, trace, occurred));
         coordinator = new XaCoordinator(workload);
-        BrokerCoreSettings settings = scenario.drawCoreSettings(random);
+        CoreSettings settings = scenario.drawCoreSettings(random);
         broker = new SimulatedBroker(
                 scheduler,
                 network,

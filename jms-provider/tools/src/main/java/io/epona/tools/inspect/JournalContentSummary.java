@@ -123,7 +123,8 @@ public final class JournalContentSummary {
                     .add(targets.get(i));
         }
         long shift = effect.number("shift");
-        routes.forEach((destination, queues) -> largeTransactions.take(effect.number("transaction"), destination)
+        routes.forEach((destination, queues) -> largeTransactions
+                .take(effect.number("transaction"), destination)
                 .forEach((place, sent) -> place(shift + place, sent, queues, List.of())));
     }
 
@@ -262,8 +263,9 @@ public final class JournalContentSummary {
 
     /** The bytes that live messages and in-doubt transactions occupy in the log. */
     public long liveLength() {
-        long largeLength =
-                branches.inDoubtLarge().stream().mapToLong(largeTransactions::length).sum();
+        long largeLength = branches.inDoubtLarge().stream()
+                .mapToLong(largeTransactions::length)
+                .sum();
         return liveLength + branches.inDoubtLength() + largeLength;
     }
 

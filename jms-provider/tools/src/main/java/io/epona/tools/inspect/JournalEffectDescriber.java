@@ -3,7 +3,6 @@ package io.epona.tools.inspect;
 import static io.epona.tools.inspect.EffectDescriberTable.addList;
 import static io.epona.tools.inspect.MessageRecordDescriber.putOrigin;
 
-import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
@@ -23,6 +22,7 @@ import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
+import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.journal.JournalRecordView;

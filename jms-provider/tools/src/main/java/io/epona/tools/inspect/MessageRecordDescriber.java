@@ -2,11 +2,11 @@ package io.epona.tools.inspect;
 
 import static io.epona.tools.inspect.EffectDescriberTable.addList;
 
-import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.journal.JournalRecordView;

@@ -1,9 +1,9 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
@@ -18,15 +18,14 @@ public final class OfflineBrokerState {
 
     /** An empty state with default settings, whose clock stands at 0. */
     public static BrokerState empty() {
-        BrokerCoreSettings settings = new BrokerCoreSettings(
+        CoreSettings settings = new CoreSettings(
                 Limits.defaults(),
-                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                CoreSettings.DEFAULT_GRACE_MS,
                 true,
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                new BrokerCoreSettings.XaSettings(
-                        BrokerCoreSettings.XaSettings.DEFAULT.timeoutMs(), OUTCOME_RETENTION_MS));
+                new CoreSettings.XaSettings(CoreSettings.XaSettings.DEFAULT.timeoutMs(), OUTCOME_RETENTION_MS));
         return BrokerState.empty(
                 settings,
                 new DestinationPolicyResolver(settings.destinations()),

@@ -1,9 +1,9 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerConsistencyCheck;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.recovery.ConsistencyCheck;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecordView;
@@ -93,7 +93,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
                         + queue.messageCount() + " remedy=\"epona journal export\"");
             }
         }
-        problems.addAll(new BrokerConsistencyCheck(state, log, List.of()).run(clients -> {}));
+        problems.addAll(new ConsistencyCheck(state, log, List.of()).run(clients -> {}));
         long messageCount = 0;
         for (MessageQueue queue : state.destinations().durableQueues()) {
             messageCount += queue.messageCount();

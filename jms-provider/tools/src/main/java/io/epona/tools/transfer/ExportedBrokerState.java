@@ -1,7 +1,7 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.effect.ConnectionId;
@@ -70,7 +70,9 @@ public final class ExportedBrokerState {
         ids.removeIf(SubscriptionCatchUpProgress::isProducer);
         for (long id : ids) {
             producers.add(new ExportedProducer(
-                    id, state.duplicateDetector().lastSequence(id), state.duplicateDetector().rejections(id)));
+                    id,
+                    state.duplicateDetector().lastSequence(id),
+                    state.duplicateDetector().rejections(id)));
         }
         for (MessageQueue queue : state.destinations().durableQueues()) {
             for (Object holder : queue.awaitedHolders().all()) {

@@ -1,8 +1,8 @@
 package io.epona.tools.transfer;
 
+import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransactionIterator;
 import io.epona.broker.transaction.xa.XaBranch;
-import io.epona.broker.transaction.XaBranchWork;
 import io.epona.tools.inspect.OfflineMessageReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -2,14 +2,14 @@ package io.epona.tools.transfer;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.storage.archive.HistoryRun;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.Retention;
+import io.epona.broker.storage.archive.HistoryRun;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.JournalRecordView;

@@ -1,9 +1,9 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.destination.schedule.CronExpression;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
+import io.epona.broker.runtime.RequestRejectedException;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;

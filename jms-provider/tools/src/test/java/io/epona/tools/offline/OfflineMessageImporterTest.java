@@ -185,7 +185,8 @@ class OfflineMessageImporterTest {
         assertEquals(List.of(new JournalEffectDescription("ScheduleCreated", fields)), found);
     }
 
-    private record Tally(JournalContentSummary content, JournalEffectDescriber journalEffectDescriber) implements JournalVisitor {
+    private record Tally(JournalContentSummary content, JournalEffectDescriber journalEffectDescriber)
+            implements JournalVisitor {
         @Override
         public void onRecord(JournalRecordView view) {
             content.addAll(journalEffectDescriber.describe(view), view);

@@ -3,8 +3,8 @@ package io.epona.perf.driver.jms;
 import io.epona.perf.driver.BenchmarkDeliveryListener;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkPollingConsumer;
-import io.epona.perf.workload.BenchmarkConsumerSettings;
-import io.epona.perf.workload.BenchmarkConsumerSettings.Acknowledge;
+import io.epona.perf.workload.ConsumerSettings;
+import io.epona.perf.workload.ConsumerSettings.Acknowledge;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -16,22 +16,19 @@ import jakarta.jms.TransactionRolledBackException;
 /** A JMS session that consumes with listeners, or with {@code receive} on a thread of its own. */
 final class JmsBenchmarkConsumer implements BenchmarkDriverConsumer {
     private final Connection connection;
-    private final BenchmarkTransaction transaction;
-    private final BenchmarkConsumerSettings consuming;
+    private final Transaction transaction;
+    private final ConsumerSettings consuming;
     private final BenchmarkDeliveryListener listener;
     private BenchmarkPollingConsumer receiver;
     private byte[] body = new byte[0];
 
     /** Takes ownership of the connection. */
     JmsBenchmarkConsumer(
-            Connection connection,
-            Session session,
-            BenchmarkConsumerSettings consuming,
-            BenchmarkDeliveryListener listener) {
+            Connection connection, Session session, ConsumerSettings consuming, BenchmarkDeliveryListener listener) {
         this.connection = connection;
         this.consuming = consuming;
         this.listener = listener;
-        transaction = BenchmarkTransaction.of(session);
+        transaction = Transaction.of(session);
     }
 
     /** Adds a consumer of the session. Only listeners allow more than one. */

@@ -5,8 +5,8 @@ import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
-import io.epona.perf.workload.BenchmarkConsumerSettings;
 import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.ConsumerSettings;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -70,7 +70,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
         return consumer;
     }
 
-    private static int mode(BenchmarkConsumerSettings consuming) {
+    private static int mode(ConsumerSettings consuming) {
         return switch (consuming.acknowledge()) {
             case AUTO -> Session.AUTO_ACKNOWLEDGE;
             case DUPS_OK -> Session.DUPS_OK_ACKNOWLEDGE;

@@ -1,9 +1,9 @@
 package io.epona.perf.driver.jms;
 
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.workload.BenchmarkMessagePlan;
-import io.epona.perf.workload.BenchmarkMessageSettings;
 import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.MessagePlan;
+import io.epona.perf.workload.MessageSettings;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -21,10 +21,10 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
 
     private final Connection connection;
     private final Session session;
-    private final BenchmarkTransaction transaction;
+    private final Transaction transaction;
     private final MessageProducer producer;
     private final Destination[] destinations;
-    private final BenchmarkMessagePlan plan;
+    private final MessagePlan plan;
     private final int deliveryMode;
     private final int customers;
 
@@ -34,10 +34,11 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
         this.connection = connection;
         this.session = session;
         this.destinations = destinations;
-        transaction = BenchmarkTransaction.of(session);
-        plan = new BenchmarkMessagePlan(workload);
+        transaction = Transaction.of(session);
+        plan = new MessagePlan(workload);
         producer = session.createProducer(destinations.length == 1 ? destinations[0] : null);
-        deliveryMode = workload.producerSettings().isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
+        deliveryMode =
+                workload.producerSettings().isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
         customers = workload.messageSettings().customers();
     }
 
@@ -85,7 +86,7 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
             message.setStringProperty(GROUP, "group-" + plan.group(sequence));
         }
         if (customers > 0) {
-            message.setLongProperty(BenchmarkMessageSettings.CUSTOMER, sequence % customers);
+            message.setLongProperty(MessageSettings.CUSTOMER, sequence % customers);
         }
         return message;
     }

@@ -2,7 +2,7 @@ package io.epona.perf.driver.kafka;
 
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
-import io.epona.perf.workload.BenchmarkMessagePlan;
+import io.epona.perf.workload.MessagePlan;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -16,13 +16,13 @@ final class KafkaBenchmarkProducer implements BenchmarkDriverProducer {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
     private final KafkaProducer<byte[], byte[]> producer;
-    private final BenchmarkMessagePlan plan;
+    private final MessagePlan plan;
     private final List<String> topics;
     private final int[] partitions;
 
     KafkaBenchmarkProducer(KafkaProducer<byte[], byte[]> producer, BenchmarkRunContext context) {
         this.producer = producer;
-        plan = new BenchmarkMessagePlan(context.workload());
+        plan = new MessagePlan(context.workload());
         topics = context.destinationNames();
         partitions = IntStream.range(0, topics.size()).map(context::consumersOf).toArray();
         // Fetch the metadata now, not in the first send.

@@ -4,7 +4,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.MessageProperties;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
-import io.epona.perf.workload.BenchmarkMessagePlan;
+import io.epona.perf.workload.MessagePlan;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +19,7 @@ final class RabbitMqBenchmarkProducer implements BenchmarkDriverProducer {
     private static final int CONFIRM_LIMIT_MS = 60_000;
 
     private final Channel channel;
-    private final BenchmarkMessagePlan plan;
+    private final MessagePlan plan;
     private final List<String> queues;
     /** By publish sequence number. Confirms for different queues arrive in any order. */
     private final ConcurrentNavigableMap<Long, SendCompletion> unconfirmed = new ConcurrentSkipListMap<>();
@@ -27,7 +27,7 @@ final class RabbitMqBenchmarkProducer implements BenchmarkDriverProducer {
     /** Takes ownership of the channel's connection. */
     RabbitMqBenchmarkProducer(Channel channel, BenchmarkRunContext context) throws IOException {
         this.channel = channel;
-        plan = new BenchmarkMessagePlan(context.workload());
+        plan = new MessagePlan(context.workload());
         queues = context.destinationNames();
         channel.confirmSelect();
         channel.addConfirmListener(

@@ -2,9 +2,9 @@ package io.epona.broker.admin.backup;
 
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.AdminResponseEncoder;
-import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.protocol.ErrorCode;
@@ -31,7 +31,8 @@ public final class BackupRequestHandler {
 
     private int pendingReadCount;
 
-    public BackupRequestHandler(IndexedJournal indexedJournal, boolean isDurable, BrokerEventLoop loop, EpochClock clock) {
+    public BackupRequestHandler(
+            IndexedJournal indexedJournal, boolean isDurable, BrokerEventLoop loop, EpochClock clock) {
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
         this.isDurable = isDurable;

@@ -1,8 +1,8 @@
 package io.epona.broker.admin.backup;
 
-import io.epona.broker.storage.index.JournalReaderPins;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.index.JournalReaderPins;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.epona.broker.admin.metrics;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -107,9 +107,7 @@ public final class MetricsHistorySampler {
     private TrafficCounters totals(long messages) {
         long removed = deliveries.removal().removedCount();
         return new TrafficCounters(
-                state.router().publishedCount(),
-                deliveries.statistics().all().acknowledged(removed),
-                messages);
+                state.router().publishedCount(), deliveries.statistics().all().acknowledged(removed), messages);
     }
 
     /** Returns null if the destination does not exist. */

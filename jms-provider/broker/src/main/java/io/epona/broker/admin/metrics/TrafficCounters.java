@@ -1,7 +1,7 @@
 package io.epona.broker.admin.metrics;
 
-import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueStatistics;
 

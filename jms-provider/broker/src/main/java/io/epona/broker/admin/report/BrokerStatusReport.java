@@ -1,21 +1,21 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DequeueCounters;
 import io.epona.broker.destination.flow.FlowControl;
-import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.Journal;
 import java.util.List;
@@ -70,7 +70,7 @@ final class BrokerStatusReport implements Report {
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
     private final FlowControl flow;
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final ConnectionRegistry connections;
     private final AccessControl access;
     private final IndexedJournal indexedJournal;
@@ -84,7 +84,7 @@ final class BrokerStatusReport implements Report {
             FlowControl flow,
             ConnectionRegistry connections,
             IndexedJournal indexedJournal,
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             AccessControl access,
             EpochClock clock) {
         this.state = state;

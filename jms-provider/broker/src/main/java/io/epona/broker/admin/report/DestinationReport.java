@@ -1,20 +1,20 @@
 package io.epona.broker.admin.report;
 
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DequeueCounters;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.Topic;
-import io.epona.broker.storage.archive.HistoryArchive;
-import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueStatistics;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.Retention;
+import io.epona.broker.storage.archive.HistoryArchive;
+import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
@@ -130,7 +130,8 @@ final class DestinationReport implements Report {
                 figures.bytes(),
                 figures.inFlight(),
                 figures.delayed(),
-                figures.oldestAgeMs(clock.time(), destinations.sendDestinations().ages()),
+                figures.oldestAgeMs(
+                        clock.time(), destinations.sendDestinations().ages()),
                 figures.consumers(),
                 0L,
                 figures.added(),
@@ -176,7 +177,8 @@ final class DestinationReport implements Report {
                 figures.bytes(),
                 figures.inFlight(),
                 figures.delayed(),
-                figures.oldestAgeMs(clock.time(), destinations.sendDestinations().ages()),
+                figures.oldestAgeMs(
+                        clock.time(), destinations.sendDestinations().ages()),
                 figures.consumers(),
                 (long) subscriptions.size(),
                 topic.publishedCount(),
@@ -204,6 +206,8 @@ final class DestinationReport implements Report {
         return retained.sizes()
                 .bytesAfter(retained.sizes()
                         .expiredUpTo(
-                                retention, clock.time(), destinations.sendDestinations().ages()));
+                                retention,
+                                clock.time(),
+                                destinations.sendDestinations().ages()));
     }
 }

@@ -1,17 +1,17 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueStatistics;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -118,7 +118,8 @@ final class DurableSubscriptionReport implements Report {
                 backlog.bytes(),
                 backlog.inFlight(),
                 backlog.delayed(),
-                backlog.oldestAgeMs(clock.time(), destinations.sendDestinations().ages()),
+                backlog.oldestAgeMs(
+                        clock.time(), destinations.sendDestinations().ages()),
                 catchUp.isReadingHistory(subscription.queue()));
     }
 }

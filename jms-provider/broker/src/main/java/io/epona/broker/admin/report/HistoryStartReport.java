@@ -3,11 +3,11 @@ package io.epona.broker.admin.report;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.users.PermissionScope;
 import java.util.List;
 
@@ -64,7 +64,12 @@ final class HistoryStartReport implements Report {
     private void add(ReportPageBuilder page, PermissionScope scope) {
         SendDestination destination = page.shows(scope) ? find(scope) : null;
         if (destination != null) {
-            page.add(scope.toString(), (history.oldestStart(destination.number(), destination.isQueue(), destination.name()) + MICROS_PER_MS - 1) / MICROS_PER_MS);
+            page.add(
+                    scope.toString(),
+                    (history.oldestStart(destination.number(), destination.isQueue(), destination.name())
+                                    + MICROS_PER_MS
+                                    - 1)
+                            / MICROS_PER_MS);
         }
     }
 

@@ -1,21 +1,21 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.history.search.StoredMessageSearch;
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.history.search.StoredMessageSearch;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.PagedSearchCache;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
@@ -59,7 +59,11 @@ final class MessageHistoryReport implements Report {
     }
 
     /** @param destination null for all destinations */
-    private record Search(PermissionScope destination, long last, MessageSelector selector, StoredMessageSearch storedMessageSearch) {}
+    private record Search(
+            PermissionScope destination,
+            long last,
+            MessageSelector selector,
+            StoredMessageSearch storedMessageSearch) {}
 
     @Override
     public List<String> columns() {
@@ -113,7 +117,11 @@ final class MessageHistoryReport implements Report {
                     after,
                     journal.queryFor(selector),
                     each -> destination == null || destination.equals(scopeOf(each)));
-            return new Search(destination, toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs), selector, storedMessageSearch);
+            return new Search(
+                    destination,
+                    toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs),
+                    selector,
+                    storedMessageSearch);
         } catch (IllegalArgumentException e) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,

@@ -1,9 +1,9 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.runtime.report.Report;
-import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.runtime.MessageStageLatencies.Stage;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.journal.timing.DurationHistogram;
 import java.util.List;
 

@@ -1,14 +1,14 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.history.search.MessageTracer;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.history.search.MessageTracer;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.PagedSearchCache;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
@@ -49,8 +49,9 @@ final class MessageTraceReport implements Report {
         if (!isDurable) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
-        MessageTracer trace =
-                after == 0 ? new MessageTracer(journal, history, destinations, deliveries, about) : searches.take(after);
+        MessageTracer trace = after == 0
+                ? new MessageTracer(journal, history, destinations, deliveries, about)
+                : searches.take(after);
         if (trace == null || trace.isLost()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);

@@ -3,25 +3,25 @@ package io.epona.broker.admin.report;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.AdminResponseEncoder;
 import io.epona.broker.admin.ClusterLeaderControl;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.flow.FlowControl;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.EffectivePermissionReport;
 import io.epona.broker.security.access.UserListReport;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.destination.flow.FlowControl;
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.report.Report;
-import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.session.ConnectionDetailReport;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConnectionReport;
 import io.epona.broker.session.ConsumerReport;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -47,14 +47,15 @@ public final class ReportRequestHandler {
             IndexedJournal journal,
             SubscriptionCatchUpCoordinator catchUp,
             ClusterLeaderControl leadership,
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             AccessControl access,
             EpochClock clock) {
         this.access = access;
 
         boolean isDurable = settings.isDurable();
         byName.put(
-                "status", new BrokerStatusReport(state, deliveries, flow, connections, journal, settings, access, clock));
+                "status",
+                new BrokerStatusReport(state, deliveries, flow, connections, journal, settings, access, clock));
         byName.put("cluster", new ClusterReport(leadership::view));
         byName.put("syncs", new FsyncLatencyReport(journal.journal()));
         byName.put("stages", new MessageStageLatencyReport(deliveries.stages()));

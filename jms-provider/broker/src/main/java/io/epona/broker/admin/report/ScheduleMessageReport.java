@@ -1,10 +1,10 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.runtime.report.Report;
-import io.epona.broker.runtime.report.ReportPageBuilder;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.CronScheduleRegistry;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import java.util.Iterator;

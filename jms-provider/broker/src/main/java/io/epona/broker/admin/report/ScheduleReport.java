@@ -1,9 +1,9 @@
 package io.epona.broker.admin.report;
 
-import io.epona.broker.runtime.report.Report;
-import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.PermissionScope;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package io.epona.broker.core.inbound;
 
-import io.epona.broker.security.access.AccessControl;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.SendDestinationRegistry;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.RequestFailureGuard;
 import io.epona.broker.session.SlowConsumerEvent;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.users.SecurityAuditLog;
@@ -55,7 +55,7 @@ public final class ClientSocketHandler {
     }
 
     private final ConnectionAcceptor acceptor;
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -79,7 +79,7 @@ public final class ClientSocketHandler {
     ClientSocketHandler(
             ConnectionAcceptor acceptor,
             ClientSocket socket,
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             AccessControl access,
             BrokerEventLoop loop,
             EpochClock clock,

@@ -1,16 +1,16 @@
 package io.epona.broker.core.inbound;
 
-import io.epona.broker.security.access.AccessControl;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.SendDestinationRegistry;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import java.security.SecureRandom;
@@ -26,7 +26,7 @@ public final class ConnectionAcceptor {
     /** How many handshakes may be pending even if the heap budget is exhausted. */
     private static final int GUARANTEED_HANDSHAKES = 1024;
 
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -42,7 +42,7 @@ public final class ConnectionAcceptor {
     private final long runId = new SecureRandom().nextLong();
 
     public ConnectionAcceptor(
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             AccessControl access,
             BrokerEventLoop loop,
             EpochClock clock,

@@ -1,9 +1,9 @@
 package io.epona.broker.core.inbound;
 
+import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;

@@ -2,7 +2,7 @@ package io.epona.broker.core.inbound;
 
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerConnection;
-import io.epona.broker.session.BrokerSendPipeline;
+import io.epona.broker.session.SendPipeline;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageBatch;
@@ -35,7 +35,7 @@ final class SendFrameDecoder {
         if (messageLength > Protocol.MAX_MESSAGE_LENGTH) {
             throw new ProtocolViolationException(ErrorCode.FRAME_TOO_LONG, "message too long: length=" + messageLength);
         }
-        BrokerSendPipeline pipeline = connection.session((int) send.session()).sendPipeline();
+        SendPipeline pipeline = connection.session((int) send.session()).sendPipeline();
         messages.clear();
         messages.add(new StoredMessage(buffer, start, messageLength, send.checksum()));
         if (header.templateId() != SendDecoder.TEMPLATE_ID) {

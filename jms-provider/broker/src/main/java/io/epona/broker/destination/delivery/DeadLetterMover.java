@@ -1,19 +1,19 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.destination.policy.DeadLetterRoutes;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DeadLetterRoutes;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

@@ -1,7 +1,6 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.message.queue.CpuCachePrefetcher;
 import io.epona.broker.message.queue.DispatchStopReason;
 import io.epona.broker.message.queue.MessageQueue;
@@ -10,11 +9,12 @@ import io.epona.broker.message.queue.QueueDispatchTurn;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueObserverView;
-import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.settings.Tracking;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.protocol.transport.ChunkedQueue;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

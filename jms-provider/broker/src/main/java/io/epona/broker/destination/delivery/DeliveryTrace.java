@@ -115,7 +115,8 @@ public final class DeliveryTrace {
      *
      * @param position the journal's append position at the time
      */
-    public record DeliveryTraceEntry(long number, long timeMs, long position, DeliveryTraceDetail deliveryTraceDetail) {}
+    public record DeliveryTraceEntry(
+            long number, long timeMs, long position, DeliveryTraceDetail deliveryTraceDetail) {}
 
     /** Called before a queue delivers messages. */
     void begin(MessageQueue queue, long newNowMs) {

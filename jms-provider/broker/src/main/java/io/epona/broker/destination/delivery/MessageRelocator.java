@@ -1,10 +1,10 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.storage.batch.MessageBatchHeader;
-import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -128,7 +128,10 @@ public final class MessageRelocator {
 
     private void writeRun() {
         if (messageBatchRecordBuilder.count() > 0) {
-            repoint(runEntries, effects.messageBatch(runHeader, messageBatchRecordBuilder, true), runEntries.size() / messageBatchRecordBuilder.count());
+            repoint(
+                    runEntries,
+                    effects.messageBatch(runHeader, messageBatchRecordBuilder, true),
+                    runEntries.size() / messageBatchRecordBuilder.count());
             messageBatchRecordBuilder.clear();
             runEntries.clear();
         }

@@ -3,9 +3,9 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 

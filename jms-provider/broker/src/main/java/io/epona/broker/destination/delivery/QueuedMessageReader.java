@@ -3,11 +3,11 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -112,9 +112,9 @@ public final class QueuedMessageReader {
      * Well-formed, so that its headers can be read, but with a wrong checksum, so that no copy passes as the original.
      */
     private static StoredMessage placeholder(QueueName queue) {
-        StoredMessage empty = new BrokerGeneratedMessageEncoder()
+        StoredMessage empty = new GeneratedMessageEncoder()
                 .encode(
-                        new BrokerGeneratedMessageEncoder.MessageContent(
+                        new GeneratedMessageEncoder.MessageContent(
                                 !queue.isTopic(), queue.destination(), "", Map.of(), ""),
                         0);
         return new StoredMessage(empty.buffer(), empty.offset(), empty.length(), empty.checksumToKeep() == 1 ? 2 : 1);

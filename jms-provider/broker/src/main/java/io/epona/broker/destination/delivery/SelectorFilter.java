@@ -1,10 +1,10 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.storage.index.SelectorIndexPrefilter;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.storage.index.SelectorIndexPrefilter;
 
 /** Filters queue entries with a JMS message selector. */
 record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter prefilter, QueuedMessageReader message)

@@ -1,26 +1,26 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.storage.batch.MessageBatchHeader;
-import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.storage.archive.HistoryGaps;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.OrderedQueueInserter;
 import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageGroupReader;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.archive.HistoryGaps;
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
@@ -214,7 +214,11 @@ public final class SentMessageRouter {
         List<MessageQueue> queues = sendDestination.selected(message, sender, selected);
         // A subscription that is catching up reads its messages from the journal, even if the retention has ended.
         boolean isRetained = sendDestination.isRetained() || sendDestination.hasCatchUpSubscription();
-        if (!isRetained && !sendDestination.isQueue() && sendDestination.number() != 0 && isJournalDurable && !hasDurableQueue(queues)) {
+        if (!isRetained
+                && !sendDestination.isQueue()
+                && sendDestination.number() != 0
+                && isJournalDurable
+                && !hasDurableQueue(queues)) {
             noteGap(sendDestination, message, origin, endsGroup);
         }
         return (isRetained || !queues.isEmpty())

@@ -1,11 +1,11 @@
 package io.epona.broker.destination.flow;
 
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import java.util.LinkedHashSet;
@@ -54,7 +54,7 @@ public final class ProducerThrottle {
             BrokerEventLoop loop,
             Journal journal,
             InMemoryMessageStore memory,
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             EpochClock clock) {
         this.loop = loop;
         this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());

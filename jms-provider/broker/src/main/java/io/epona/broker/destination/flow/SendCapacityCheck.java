@@ -1,10 +1,10 @@
 package io.epona.broker.destination.flow;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.storage.memory.HeapBudget;
-import io.epona.broker.storage.memory.HeapBudget.Use;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.HeapBudget.Use;
 import io.epona.protocol.ErrorCode;
 import java.util.function.BooleanSupplier;
 
@@ -28,7 +28,8 @@ public final class SendCapacityCheck {
     }
 
     /** Admits all of these messages, of this total size, or none. */
-    public void admit(SendMode mode, SendDestination destination, int count, int length) throws RequestRejectedException {
+    public void admit(SendMode mode, SendDestination destination, int count, int length)
+            throws RequestRejectedException {
         throttle.checkRoomFor(count, length, destination.queues().size());
         long bytes = entryBytes(mode, destination, count);
         if (bytes > 0 && !tryCharge(mode, bytes)) {
@@ -60,7 +61,9 @@ public final class SendCapacityCheck {
 
     /** Whether the next send might be rejected, because the heap or the destination (may be null) is nearly full. */
     public boolean isNearLimit(SendDestination destination) {
-        return destination != null && destination.sendGate() != null && destination.sendGate().needsSynchronousSends()
+        return destination != null
+                        && destination.sendGate() != null
+                        && destination.sendGate().needsSynchronousSends()
                 || heap.isNear();
     }
 }

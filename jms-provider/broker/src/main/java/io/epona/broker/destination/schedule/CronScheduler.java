@@ -1,21 +1,21 @@
 package io.epona.broker.destination.schedule;
 
-import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;
@@ -50,7 +50,7 @@ public final class CronScheduler {
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
     private final JournalEffectWriter effects;
-    private final BrokerGeneratedMessageEncoder message = new BrokerGeneratedMessageEncoder();
+    private final GeneratedMessageEncoder message = new GeneratedMessageEncoder();
     /** When each schedule is due next, by its number. */
     private final Map<Long, Long> nextMs = new HashMap<>();
 
@@ -203,7 +203,8 @@ public final class CronScheduler {
             throttle.heap()
                     .charge(
                             HeapBudget.Use.STORAGE,
-                            (long) ObjectSizeEstimates.ENTRY * destination.queues().size());
+                            (long) ObjectSizeEstimates.ENTRY
+                                    * destination.queues().size());
             send(schedule, destination, dueMs, nowMs);
             return true;
         } catch (RequestRejectedException e) {
@@ -227,13 +228,13 @@ public final class CronScheduler {
         }
     }
 
-    private static BrokerGeneratedMessageEncoder.MessageContent fields(CronSchedule schedule, long dueMs) {
+    private static GeneratedMessageEncoder.MessageContent fields(CronSchedule schedule, long dueMs) {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put("JMS_Epona_Schedule", schedule.name());
         properties.put("JMS_Epona_DueTime", dueMs);
         properties.putAll(schedule.properties());
         String id = "ID:" + Long.toHexString(schedule.number()) + "-" + dueMs;
-        return new BrokerGeneratedMessageEncoder.MessageContent(
+        return new GeneratedMessageEncoder.MessageContent(
                 schedule.isForQueue(), schedule.destination(), id, properties, schedule.body());
     }
 

@@ -1,16 +1,16 @@
 package io.epona.broker.history.catchup;
 
-import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.epona.broker.history.catchup;
 
-import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SendDestination;
@@ -10,16 +7,19 @@ import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageSelector;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
 import java.util.LinkedHashMap;
@@ -153,7 +153,8 @@ public final class SubscriptionCatchUpCoordinator {
         }
         SendDestination destination = sendDestinations.of(topic);
         if (from == Beginning.OLDEST) {
-            return Math.max(after, metadata.oldestStart(destination.number(), destination.isQueue(), destination.name()));
+            return Math.max(
+                    after, metadata.oldestStart(destination.number(), destination.isQueue(), destination.name()));
         }
         MessageHistoryReader.requireComplete(metadata, destination, after);
         return after;
@@ -175,8 +176,8 @@ public final class SubscriptionCatchUpCoordinator {
         }
         // One record group: after a crash the subscription exists with its start position, or not at all.
         MessageQueue[] created = new MessageQueue[1];
-        effects.joinNext(
-                () -> created[0] = destinations.createSubscription(key, definition).queue());
+        effects.joinNext(() ->
+                created[0] = destinations.createSubscription(key, definition).queue());
         progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, created[0], history.number());
         startCatchUp(created[0], definition, history);
         return created[0];
@@ -238,7 +239,8 @@ public final class SubscriptionCatchUpCoordinator {
      *
      * @return the number up to which its messages come from history without being marked as such
      */
-    public LongSupplier startCatchUp(MessageQueue queue, SubscriptionDefinition definition, MessageHistoryReader history) {
+    public LongSupplier startCatchUp(
+            MessageQueue queue, SubscriptionDefinition definition, MessageHistoryReader history) {
         CatchUpSubscription catchUp = new CatchUpSubscription(
                 queue,
                 definition.topic(),

@@ -1,8 +1,8 @@
 package io.epona.broker.history.catchup;
 
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.logging.AsyncLogger;
 
 /**

@@ -1,20 +1,20 @@
 package io.epona.broker.history.catchup;
 
-import io.epona.broker.history.search.MessageHistoryReader;
+import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueObserverView;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.IntArrayList;

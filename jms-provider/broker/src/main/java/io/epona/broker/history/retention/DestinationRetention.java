@@ -1,18 +1,18 @@
 package io.epona.broker.history.retention;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.message.MessageAges;
+import io.epona.broker.recovery.compaction.HistoryArchiver;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.HistoryRun;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.message.MessageAges;
-import io.epona.broker.recovery.compaction.HistoryArchiver;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import org.agrona.concurrent.EpochClock;
 

@@ -1,10 +1,10 @@
 package io.epona.broker.history.retention;
 
+import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.HistoryRun;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.storage.effect.HistoryRunEncoder;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter;

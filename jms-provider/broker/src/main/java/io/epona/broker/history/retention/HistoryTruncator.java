@@ -1,8 +1,8 @@
 package io.epona.broker.history.retention;
 
+import io.epona.broker.message.MessageAges;
 import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.message.MessageAges;
 import io.epona.journal.Journal;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

@@ -1,12 +1,12 @@
 package io.epona.broker.history.retention;
 
-import io.epona.broker.history.search.JournalMessageScanner;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.history.search.JournalMessageScanner;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;

@@ -1,17 +1,17 @@
 package io.epona.broker.history.retention;
 
-import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.storage.archive.HistoryArchive;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.Retention;
+import io.epona.broker.storage.archive.HistoryArchive;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import java.util.List;
 import java.util.Map;

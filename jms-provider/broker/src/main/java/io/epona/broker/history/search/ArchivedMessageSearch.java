@@ -2,10 +2,10 @@ package io.epona.broker.history.search;
 
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.index.MessageIndexQuery;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import java.util.function.Predicate;
 
 /** Searches the runs of several destinations, one destination after the other. Skips gaps. Event loop only. */

@@ -1,18 +1,18 @@
 package io.epona.broker.history.search;
 
-import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.index.IndexedJournalScan;
 import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.index.JournalReaderPins;
 import io.epona.broker.storage.index.MessageIndexQuery;
-import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
@@ -91,7 +91,11 @@ public final class JournalMessageScanner {
     }
 
     private JournalMessageScanner(
-            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
+            IndexedJournal indexedJournal,
+            MessageHistoryMetadata history,
+            long after,
+            MessageIndexQuery query,
+            int destination) {
         this.journal = indexedJournal.journal();
         this.history = history;
         this.query = query;
@@ -109,12 +113,17 @@ public final class JournalMessageScanner {
      * destination.
      */
     static JournalMessageScanner ofDestination(
-            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after, MessageIndexQuery query, int destination) {
+            IndexedJournal indexedJournal,
+            MessageHistoryMetadata history,
+            long after,
+            MessageIndexQuery query,
+            int destination) {
         return new JournalMessageScanner(indexedJournal, history, after, query, destination);
     }
 
     /** Creates a scanner of all destinations that also reads records that are not durable yet. */
-    public static JournalMessageScanner ofAllAppended(IndexedJournal indexedJournal, MessageHistoryMetadata history, long after) {
+    public static JournalMessageScanner ofAllAppended(
+            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after) {
         JournalMessageScanner scanner = new JournalMessageScanner(indexedJournal, history, after, null);
         scanner.end = scanner.journal.appendPosition();
         scanner.scan = scanner.pin.walk(scanner.anchor, scanner.end, null);

@@ -1,16 +1,16 @@
 package io.epona.broker.history.search;
 
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.index.JournalReaderPins;
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.message.selector.MessageSelector;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;
@@ -108,7 +108,8 @@ public final class MessageHistoryReader {
     /** @param after the runs have no later message, so the destination has none until the original records begin */
     private void openOriginals(long after) {
         long first = Math.max(after, history.originalsCompleteAfter(source.number()));
-        scanner = JournalMessageScanner.ofDestination(journal, history, first, journal.queryFor(selector), source.number());
+        scanner = JournalMessageScanner.ofDestination(
+                journal, history, first, journal.queryFor(selector), source.number());
         if (!runsPin.isLeased()) {
             scanner.pin().keep();
         }

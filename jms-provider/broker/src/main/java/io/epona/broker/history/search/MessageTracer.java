@@ -1,27 +1,27 @@
 package io.epona.broker.history.search;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.DeliveryTrace.DeliveryTraceEntry;
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.storage.index.IndexedJournalScan;
-import io.epona.broker.storage.index.JournalReadBudget;
-import io.epona.broker.storage.index.JournalReaderPins;
-import io.epona.broker.storage.index.MessageIndexQuery;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.index.IndexedJournalScan;
+import io.epona.broker.storage.index.JournalReadBudget;
+import io.epona.broker.storage.index.JournalReaderPins;
+import io.epona.broker.storage.index.MessageIndexQuery;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalRecordView;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
@@ -183,7 +183,11 @@ public final class MessageTracer {
             lastEventByQueue.put(deliveryTraceDetail.queue(), memory);
             if (deliveryTraceDetail.name().equals(DeliveryTrace.DELIVERED)) {
                 rows.add(new Row(
-                        memory.timeMs(), deliveryTraceDetail.name(), scope(deliveryTraceDetail.queue()), name(deliveryTraceDetail.queue()), deliveryTraceDetail.detail()));
+                        memory.timeMs(),
+                        deliveryTraceDetail.name(),
+                        scope(deliveryTraceDetail.queue()),
+                        name(deliveryTraceDetail.queue()),
+                        deliveryTraceDetail.detail()));
             }
         }
     }

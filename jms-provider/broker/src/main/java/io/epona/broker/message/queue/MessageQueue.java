@@ -321,7 +321,9 @@ public final class MessageQueue {
      * @return the first number that is still withheld
      */
     public long releaseWithheld(long durablePosition) {
-        return notYetDeliverable == null ? NotYetDeliverableMessages.NONE : notYetDeliverable.firstNumber(durablePosition);
+        return notYetDeliverable == null
+                ? NotYetDeliverableMessages.NONE
+                : notYetDeliverable.firstNumber(durablePosition);
     }
 
     void lock(QueueEntryChunk chunk, int index) {

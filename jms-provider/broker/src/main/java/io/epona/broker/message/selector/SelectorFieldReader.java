@@ -7,9 +7,9 @@ import org.agrona.DirectBuffer;
 /** Lazily decodes the header fields and properties that a selector refers to. The body is never read. */
 final class SelectorFieldReader {
     private static final SelectorValue PERSISTENT =
-            SelectorLiteralExpression.text("PERSISTENT").value();
+            LiteralExpression.text("PERSISTENT").value();
     private static final SelectorValue NON_PERSISTENT =
-            SelectorLiteralExpression.text("NON_PERSISTENT").value();
+            LiteralExpression.text("NON_PERSISTENT").value();
 
     private final EncodedMessage message = new EncodedMessage();
     private final NamedPropertyDecoder properties;

@@ -110,7 +110,7 @@ final class SelectorParser {
             require(operand, SelectorStaticType.BOOLEAN, first);
             operands.add(operand);
         }
-        return SelectorLogicalExpression.or(operands);
+        return LogicalExpression.or(operands);
     }
 
     private SelectorExpression and() throws SelectorSyntaxException {
@@ -127,7 +127,7 @@ final class SelectorParser {
             require(operand, SelectorStaticType.BOOLEAN, first);
             operands.add(operand);
         }
-        return SelectorLogicalExpression.and(operands);
+        return LogicalExpression.and(operands);
     }
 
     private SelectorExpression not() throws SelectorSyntaxException {
@@ -139,22 +139,22 @@ final class SelectorParser {
         SelectorExpression operand = not();
         require(operand, SelectorStaticType.BOOLEAN, first);
         nesting--;
-        return new SelectorNotExpression(operand);
+        return new NotExpression(operand);
     }
 
     private SelectorExpression comparison() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression left = sum();
-        SelectorComparisonOperator operator =
-                token.kind() == SelectorTokenKind.SYMBOL ? SelectorComparisonOperator.of(token.text()) : null;
+        ComparisonOperator operator =
+                token.kind() == SelectorTokenKind.SYMBOL ? ComparisonOperator.of(token.text()) : null;
         if (operator != null) {
             advance();
             return compare(operator, left, first);
         } else if (skipKeyword("IS")) {
             boolean isNegated = skipKeyword("NOT");
             requireKeyword("NULL");
-            SelectorIsNullExpression isNull = new SelectorIsNullExpression(requireField(left, first));
-            return isNegated ? new SelectorNotExpression(isNull) : isNull;
+            IsNullExpression isNull = new IsNullExpression(requireField(left, first));
+            return isNegated ? new NotExpression(isNull) : isNull;
         }
         boolean isNegated = skipKeyword("NOT");
         if (skipKeyword("BETWEEN")) {
@@ -177,19 +177,18 @@ final class SelectorParser {
         throw new SelectorSyntaxException(first.position(), "expected=an identifier found=an expression");
     }
 
-    private SelectorExpression compare(
-            SelectorComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
+    private SelectorExpression compare(ComparisonOperator operator, SelectorExpression left, SelectorToken leftFirst)
             throws SelectorSyntaxException {
         SelectorToken rightFirst = token;
         SelectorExpression right = sum();
         if (operator.isOrder()) {
             require(left, SelectorStaticType.NUMBER, leftFirst);
             require(right, SelectorStaticType.NUMBER, rightFirst);
-        } else if (left instanceof SelectorLiteralExpression && right instanceof SelectorLiteralExpression) {
+        } else if (left instanceof LiteralExpression && right instanceof LiteralExpression) {
             // Comparing literals of unlike types can never be true, so it is reported as an error.
             require(right, left.type(), rightFirst);
         }
-        return new SelectorComparisonExpression(operator, left, right);
+        return new ComparisonExpression(operator, left, right);
     }
 
     private SelectorExpression between(SelectorExpression value, SelectorToken first, boolean isNegated)
@@ -203,27 +202,27 @@ final class SelectorParser {
         SelectorExpression high = sum();
         require(high, SelectorStaticType.NUMBER, highFirst);
         return isNegated
-                ? SelectorLogicalExpression.or(List.of(
-                        new SelectorComparisonExpression(SelectorComparisonOperator.LESS, value, low),
-                        new SelectorComparisonExpression(SelectorComparisonOperator.GREATER, value, high)))
-                : SelectorLogicalExpression.and(List.of(
-                        new SelectorComparisonExpression(SelectorComparisonOperator.GREATER_OR_EQUAL, value, low),
-                        new SelectorComparisonExpression(SelectorComparisonOperator.LESS_OR_EQUAL, value, high)));
+                ? LogicalExpression.or(List.of(
+                        new ComparisonExpression(ComparisonOperator.LESS, value, low),
+                        new ComparisonExpression(ComparisonOperator.GREATER, value, high)))
+                : LogicalExpression.and(List.of(
+                        new ComparisonExpression(ComparisonOperator.GREATER_OR_EQUAL, value, low),
+                        new ComparisonExpression(ComparisonOperator.LESS_OR_EQUAL, value, high)));
     }
 
-    private SelectorInExpression in(SelectorFieldReference field, boolean isNegated) throws SelectorSyntaxException {
+    private InExpression in(SelectorFieldReference field, boolean isNegated) throws SelectorSyntaxException {
         requireSymbol("(");
-        List<SelectorLiteralExpression> texts = new ArrayList<>();
-        texts.add(SelectorLiteralExpression.text(requireText().text()));
+        List<LiteralExpression> texts = new ArrayList<>();
+        texts.add(LiteralExpression.text(requireText().text()));
         while (token.isSymbol(",")) {
             advance();
-            texts.add(SelectorLiteralExpression.text(requireText().text()));
+            texts.add(LiteralExpression.text(requireText().text()));
         }
         if (!token.isSymbol(")")) {
             throw expected(", or )");
         }
         advance();
-        return new SelectorInExpression(field, texts, isNegated);
+        return new InExpression(field, texts, isNegated);
     }
 
     private SelectorToken requireText() throws SelectorSyntaxException {
@@ -233,8 +232,7 @@ final class SelectorParser {
         return advance();
     }
 
-    private SelectorLikeExpression like(SelectorFieldReference field, boolean isNegated)
-            throws SelectorSyntaxException {
+    private LikeExpression like(SelectorFieldReference field, boolean isNegated) throws SelectorSyntaxException {
         SelectorToken pattern = requireText();
         int escape = -1;
         if (skipKeyword("ESCAPE")) {
@@ -248,50 +246,50 @@ final class SelectorParser {
         if (compiled == null) {
             throw new SelectorSyntaxException(pattern.position(), "pattern ends with its escape character");
         }
-        return new SelectorLikeExpression(field, compiled, isNegated);
+        return new LikeExpression(field, compiled, isNegated);
     }
 
     private SelectorExpression sum() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression operand = product();
-        SelectorArithmeticOperator operator = arithmeticOperator(true);
+        ArithmeticOperator operator = arithmeticOperator(true);
         if (operator == null) {
             return operand;
         }
         require(operand, SelectorStaticType.NUMBER, first);
-        List<SelectorArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
+        List<ArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
         for (; operator != null; operator = arithmeticOperator(true)) {
             advance();
             SelectorToken next = token;
             SelectorExpression right = product();
             require(right, SelectorStaticType.NUMBER, next);
-            steps.add(new SelectorArithmeticExpression.ArithmeticStep(operator, right));
+            steps.add(new ArithmeticExpression.ArithmeticStep(operator, right));
         }
-        return new SelectorArithmeticExpression(operand, steps);
+        return new ArithmeticExpression(operand, steps);
     }
 
     private SelectorExpression product() throws SelectorSyntaxException {
         SelectorToken first = token;
         SelectorExpression operand = factor();
-        SelectorArithmeticOperator operator = arithmeticOperator(false);
+        ArithmeticOperator operator = arithmeticOperator(false);
         if (operator == null) {
             return operand;
         }
         require(operand, SelectorStaticType.NUMBER, first);
-        List<SelectorArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
+        List<ArithmeticExpression.ArithmeticStep> steps = new ArrayList<>();
         for (; operator != null; operator = arithmeticOperator(false)) {
             advance();
             SelectorToken next = token;
             SelectorExpression right = factor();
             require(right, SelectorStaticType.NUMBER, next);
-            steps.add(new SelectorArithmeticExpression.ArithmeticStep(operator, right));
+            steps.add(new ArithmeticExpression.ArithmeticStep(operator, right));
         }
-        return new SelectorArithmeticExpression(operand, steps);
+        return new ArithmeticExpression(operand, steps);
     }
 
-    private SelectorArithmeticOperator arithmeticOperator(boolean isAdditive) {
-        SelectorArithmeticOperator operator =
-                token.kind() == SelectorTokenKind.SYMBOL ? SelectorArithmeticOperator.of(token.text()) : null;
+    private ArithmeticOperator arithmeticOperator(boolean isAdditive) {
+        ArithmeticOperator operator =
+                token.kind() == SelectorTokenKind.SYMBOL ? ArithmeticOperator.of(token.text()) : null;
         return operator != null && operator.isAdditive() == isAdditive ? operator : null;
     }
 
@@ -305,11 +303,11 @@ final class SelectorParser {
             nesting--;
             return inner;
         } else if (token.isKeyword("TRUE") || token.isKeyword("FALSE")) {
-            return SelectorLiteralExpression.truth(advance().text().equals("TRUE"));
+            return LiteralExpression.truth(advance().text().equals("TRUE"));
         }
         return switch (token.kind()) {
             case NUMBER -> number(advance(), false);
-            case TEXT -> SelectorLiteralExpression.text(advance().text());
+            case TEXT -> LiteralExpression.text(advance().text());
             case IDENTIFIER -> field(advance());
             default -> throw expected("a value");
         };
@@ -327,13 +325,12 @@ final class SelectorParser {
         SelectorExpression operand = factor();
         require(operand, SelectorStaticType.NUMBER, first);
         nesting--;
-        return new SelectorSignExpression(isNegative, operand);
+        return new SignExpression(isNegative, operand);
     }
 
-    private static SelectorLiteralExpression number(SelectorToken digits, boolean isNegative)
-            throws SelectorSyntaxException {
+    private static LiteralExpression number(SelectorToken digits, boolean isNegative) throws SelectorSyntaxException {
         try {
-            return SelectorLiteralExpression.number(digits.text(), isNegative);
+            return LiteralExpression.number(digits.text(), isNegative);
         } catch (NumberFormatException e) {
             throw new SelectorSyntaxException(digits.position(), "number is malformed or too large");
         }

@@ -1,9 +1,9 @@
 package io.epona.broker.recovery.compaction;
 
-import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.MessageRelocator;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;

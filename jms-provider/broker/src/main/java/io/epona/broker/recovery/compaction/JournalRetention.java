@@ -1,9 +1,9 @@
 package io.epona.broker.recovery.compaction;
 
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.settings.Retention;
+import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import io.epona.logging.AsyncLogger;

@@ -1,14 +1,13 @@
 package io.epona.broker.recovery.integrity;
 
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageRelocator;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
-import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.recovery.BrokerState;
@@ -18,6 +17,7 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;

@@ -4,7 +4,7 @@ import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.settings.DestinationSettings;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
@@ -37,9 +37,9 @@ record QuarantinedMessageRecord(QueueName origin, long position, byte[] bytes) {
         if (position >= 0) {
             properties.put("JMS_Epona_JournalPosition", position);
         }
-        BrokerGeneratedMessageEncoder.MessageContent fields = new BrokerGeneratedMessageEncoder.MessageContent(
+        GeneratedMessageEncoder.MessageContent fields = new GeneratedMessageEncoder.MessageContent(
                 true, DestinationSettings.QUARANTINE_QUEUE, "ID:quarantine-" + number, properties, "");
-        return new BrokerGeneratedMessageEncoder().encode(fields, BodyKind.BYTES, bytes, nowMs);
+        return new GeneratedMessageEncoder().encode(fields, BodyKind.BYTES, bytes, nowMs);
     }
 
     private static void putUnlessEmpty(Map<String, Object> properties, String name, String value) {

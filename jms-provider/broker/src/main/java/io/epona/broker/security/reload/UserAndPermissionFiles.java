@@ -36,8 +36,7 @@ public record UserAndPermissionFiles(Path users, Path rights, boolean isAnonymou
         } else if (users.isEmpty() && rights != null) {
             throw new IllegalArgumentException("a permissions file requires a users file: rights=" + rights);
         }
-        return users
-                .map(file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false)));
+        return users.map(file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false)));
     }
 
     /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */

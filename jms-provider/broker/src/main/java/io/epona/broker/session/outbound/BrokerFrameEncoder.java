@@ -241,7 +241,8 @@ public final class BrokerFrameEncoder {
     }
 
     /** Sends the iterator's current message to a browser. */
-    public void browsed(ClientSocket socket, long request, int session, QueueIterator iterator, QueuedMessageReader message) {
+    public void browsed(
+            ClientSocket socket, long request, int session, QueueIterator iterator, QueuedMessageReader message) {
         int headLength = HEADER + BrowsedEncoder.BLOCK_LENGTH + BrowsedEncoder.messageHeaderLength();
         MutableDirectBuffer buffer = MessageFrames.begin(socket, headLength, message);
         browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(socket, message), header)
@@ -255,7 +256,8 @@ public final class BrokerFrameEncoder {
     }
 
     /** Ends a browse response with the cursor for the next request. */
-    public void browseAnswered(ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage) {
+    public void browseAnswered(
+            ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage) {
         MutableDirectBuffer buffer = socket.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
         browseAnswered
                 .wrapAndApplyHeader(buffer, socket.offset(), header)

@@ -45,7 +45,8 @@ final class DeliveryFrameEncoder {
                 && deliveryId == nextId
                 && newCount == deliveryCount
                 && newFlags == flags
-                && socket.appendDelivery(frame, message.checksum(), message.buffer(), message.offset(), message.length());
+                && socket.appendDelivery(
+                        frame, message.checksum(), message.buffer(), message.offset(), message.length());
         nextId = deliveryId + 1;
         nextNumber = number + 1;
         if (!isAppended) {

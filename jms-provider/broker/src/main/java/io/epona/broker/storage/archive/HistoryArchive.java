@@ -224,7 +224,8 @@ public final class HistoryArchive implements JournaledState {
         }
     }
 
-    private static void writeIndex(int destination, Collection<HistoryRun> runs, JournalEffectWriter journalEffectWriter) {
+    private static void writeIndex(
+            int destination, Collection<HistoryRun> runs, JournalEffectWriter journalEffectWriter) {
         LongArrayList values = new LongArrayList();
         for (HistoryRun run : runs) {
             values.addLong(run.after());

@@ -1,7 +1,7 @@
 package io.epona.broker.storage.archive;
 
-import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import java.nio.charset.StandardCharsets;
 
 /**

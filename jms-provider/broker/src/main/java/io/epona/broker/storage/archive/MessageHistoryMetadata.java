@@ -283,12 +283,14 @@ public final class MessageHistoryMetadata implements JournaledState {
             long first = block.firstNumber();
             long last = block.lastNumber();
             statements.add(journalEffectWriter -> dueTimes.blocks(first, last)
-                    .forEach(part -> new HistoryRecordEncoder(journalEffectWriter).rescheduled(part.numbers(), part.duesMs(), true)));
+                    .forEach(part -> new HistoryRecordEncoder(journalEffectWriter)
+                            .rescheduled(part.numbers(), part.duesMs(), true)));
         }
-        deletions.forEach((name, last) ->
-                statements.add(journalEffectWriter -> new HistoryRecordEncoder(journalEffectWriter).deleted(name.isQueue(), name.text(), last, true)));
-        commits.forEach((transaction, commit) -> statements.add(journalEffectWriter -> new HistoryRecordEncoder(journalEffectWriter)
-                .committed(transaction, commit.lastMessage(), commit.destinations(), true)));
+        deletions.forEach((name, last) -> statements.add(journalEffectWriter ->
+                new HistoryRecordEncoder(journalEffectWriter).deleted(name.isQueue(), name.text(), last, true)));
+        commits.forEach((transaction, commit) ->
+                statements.add(journalEffectWriter -> new HistoryRecordEncoder(journalEffectWriter)
+                        .committed(transaction, commit.lastMessage(), commit.destinations(), true)));
         return statements;
     }
 

@@ -1,10 +1,10 @@
 package io.epona.broker.storage.archive;
 
-import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalMessageRecord;

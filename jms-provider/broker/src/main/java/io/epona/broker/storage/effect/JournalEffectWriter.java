@@ -1,12 +1,12 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.storage.batch.MessageBatchHeader;
-import io.epona.broker.storage.batch.MessageBatchRecord;
-import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
 import io.epona.protocol.Durability;

@@ -1,10 +1,10 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder;
 import io.epona.broker.effects.PendingAddedDecoder;
+import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;

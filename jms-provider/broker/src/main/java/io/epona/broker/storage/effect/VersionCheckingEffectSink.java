@@ -1,7 +1,5 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.storage.batch.MessageBatchRecord;
-import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.effects.BatchLinkedEncoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
 import io.epona.broker.effects.HistoryArchivedEncoder;
@@ -12,6 +10,8 @@ import io.epona.broker.effects.HistoryRescheduledEncoder;
 import io.epona.broker.effects.HistoryRetainedEncoder;
 import io.epona.broker.effects.HistoryTruncatedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import java.util.function.IntSupplier;
 import org.agrona.MutableDirectBuffer;
 

@@ -1,8 +1,8 @@
 package io.epona.broker.storage.index;
 
-import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;

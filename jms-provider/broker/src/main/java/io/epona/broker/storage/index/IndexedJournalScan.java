@@ -1,7 +1,7 @@
 package io.epona.broker.storage.index;
 
-import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;

@@ -69,7 +69,10 @@ final class SegmentIndexThread implements Closeable {
                 if (last != null) {
                     // Happens after running as a standby, which overwrites segments and maintains no indexes.
                     LOGGER.info(
-                            "rebuilding indexes: directory={} count={} cause={}", directory, unusableCount, last.toString());
+                            "rebuilding indexes: directory={} count={} cause={}",
+                            directory,
+                            unusableCount,
+                            last.toString());
                 }
             } catch (IOException e) {
                 LOGGER.warn("indexes cannot be listed: directory={}", directory, e);

@@ -1,8 +1,8 @@
 package io.epona.broker.storage.index;
 
-import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.journal.JournalSegment;
 import java.util.Arrays;
 
@@ -75,7 +75,8 @@ public final class SelectorIndexPrefilter {
         leftLength = AGAIN_LENGTH;
         // Properties may have been declared since the last time.
         MessageIndexQuery query = journal.queryFor(selector);
-        IndexMatches found = query == null ? null : journal.find(journal.journal().segment(position), query);
+        IndexMatches found =
+                query == null ? null : journal.find(journal.journal().segment(position), query);
         if (found != null) {
             budget.chargeMessage(FIRST_LENGTH, found.positions().length);
             matches = found;

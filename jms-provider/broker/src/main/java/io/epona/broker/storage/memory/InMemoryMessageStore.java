@@ -1,6 +1,5 @@
 package io.epona.broker.storage.memory;
 
-import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;

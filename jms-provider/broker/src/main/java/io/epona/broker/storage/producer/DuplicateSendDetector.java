@@ -257,8 +257,7 @@ public final class DuplicateSendDetector implements JournaledState {
     private static long recordRejections(long producerId, ProducerState state, JournalEffectWriter effects) {
         long first = NOWHERE;
         if (state.rejections != null) {
-            for (Map.Entry<Long, ErrorCode> rejection :
-                    state.rejections.all().entrySet()) {
+            for (Map.Entry<Long, ErrorCode> rejection : state.rejections.all().entrySet()) {
                 effects.sequenceRejected(producerId, rejection.getKey(), rejection.getValue());
                 first = Math.min(first, effects.lastPosition());
             }

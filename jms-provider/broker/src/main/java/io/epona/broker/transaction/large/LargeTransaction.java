@@ -31,7 +31,8 @@ public final class LargeTransaction {
      * @param destination the number of the queue or topic; 0 if it does not survive a restart
      * @param sendDestination null if it must be resolved again, as after a restart
      */
-    public record DestinationSends(int ordinal, int destination, SendDestination sendDestination, MessageQueue messages) {}
+    public record DestinationSends(
+            int ordinal, int destination, SendDestination sendDestination, MessageQueue messages) {}
 
     public long number() {
         return number;

@@ -1,10 +1,10 @@
 package io.epona.broker.transaction.large;
 
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
-import io.epona.broker.destination.SendDestination;
-import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -12,8 +12,8 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -99,7 +99,8 @@ public final class LargeTransactionCommitter {
             }
             if (route.sendDestination() != null
                     && !QueueEntryAttributes.isSpilled(iterator.chunk().traits(iterator.index()))) {
-                router.onCommitted(route.sendDestination(), number, iterator.chunk().length(iterator.index()));
+                router.onCommitted(
+                        route.sendDestination(), number, iterator.chunk().length(iterator.index()));
             }
             move(iterator, number, queues);
         }

@@ -1,7 +1,6 @@
 package io.epona.broker.transaction.large;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
@@ -9,16 +8,17 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.queue.QueueHeapEstimator;
-import io.epona.broker.storage.memory.HeapBudget;
-import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.message.selector.MessageGroupReader;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
-import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder.PendingFields;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -76,8 +76,8 @@ public final class LargeTransactionStore implements JournaledState {
         long group = groups.groupOf(encoded);
         boolean isSpilled = destination.number() == 0 || !encoded.isPersistent();
         long ordinal = transaction.nextOrdinal();
-        long position =
-                encoder.added(new PendingFields(transaction.number(), ordinal, destination.number(), isSpilled), message);
+        long position = encoder.added(
+                new PendingFields(transaction.number(), ordinal, destination.number(), isSpilled), message);
         int traits = QueueEntryAttributes.of(1, isSpilled, 0);
         references.retain(position, QueueEntryAttributes.share(message.length(), traits));
         MessageQueue messages = transaction.part(destination).messages();
@@ -184,8 +184,8 @@ public final class LargeTransactionStore implements JournaledState {
                 }
             }
         }
-        shifts.forEachLong((number, shift) ->
-                statements.add(journalEffectWriter -> new LargeTransactionRecordEncoder(journalEffectWriter).committed(number, shift, NO_ROUTES, true)));
+        shifts.forEachLong((number, shift) -> statements.add(journalEffectWriter ->
+                new LargeTransactionRecordEncoder(journalEffectWriter).committed(number, shift, NO_ROUTES, true)));
         return statements;
     }
 

@@ -1,18 +1,18 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +59,7 @@ public final class TransactionStatusCheckSender {
     private final SentMessageRouter router;
     private final DuplicateSendDetector duplicateDetector;
     private final JournalEffectWriter effects;
-    private final BrokerGeneratedMessageEncoder message = new BrokerGeneratedMessageEncoder();
+    private final GeneratedMessageEncoder message = new GeneratedMessageEncoder();
     private final PriorityQueue<PendingCheck> due = new PriorityQueue<>(Comparator.comparingLong(PendingCheck::ms));
     /** Branches whose check request was sent. The sweep removes the decided ones. */
     private final Set<XaBranch> requested = new LinkedHashSet<>();
@@ -214,8 +214,8 @@ public final class TransactionStatusCheckSender {
         return true;
     }
 
-    private static BrokerGeneratedMessageEncoder.MessageContent checkRequest(XaBranch branch) {
-        return new BrokerGeneratedMessageEncoder.MessageContent(
+    private static GeneratedMessageEncoder.MessageContent checkRequest(XaBranch branch) {
+        return new GeneratedMessageEncoder.MessageContent(
                 true,
                 queueOf(branch),
                 "ID:" + Long.toHexString(branch.number()) + "-" + REQUESTED,

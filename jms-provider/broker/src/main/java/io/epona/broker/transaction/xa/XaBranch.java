@@ -1,9 +1,9 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder.BranchOrigin;
+import io.epona.broker.transaction.XaBranchWork;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

@@ -1,19 +1,19 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.transaction.DeliveryIdRange;
-import io.epona.broker.transaction.TransactionSendBuffer;
-import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
-import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
@@ -30,7 +30,7 @@ import javax.transaction.xa.XAException;
 public final class XaBranchAssociations {
     private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchAssociations.class);
 
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final JournalEffectWriter effects;
     private final HeapBudget heap;
     private final XaBranchStore store;
@@ -39,7 +39,7 @@ public final class XaBranchAssociations {
     private final RedeliveryHandler redelivery;
 
     public XaBranchAssociations(
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             JournalEffectWriter effects,
             HeapBudget heap,
             XaBranchStore store,

@@ -1,21 +1,21 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
-import io.epona.broker.destination.DestinationSendGate;
-import io.epona.broker.destination.SendDestination;
-import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;

@@ -1,18 +1,18 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
-import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransactionIterator;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -77,8 +77,9 @@ public final class XaBranchDeadLetterSender {
     private SendDestination targetOf(StoredMessage message) {
         EncodedMessage encoded = new EncodedMessage();
         encoded.wrap(message.buffer(), message.offset(), message.length());
-        String queue =
-                destinations.sendDestinations().deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+        String queue = destinations
+                .sendDestinations()
+                .deadLetterQueueOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
         try {
             if (!queue.isEmpty()) {
                 destinations.deadLetterQueue(queue);

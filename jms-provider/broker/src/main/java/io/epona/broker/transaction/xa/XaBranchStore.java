@@ -1,19 +1,19 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.transaction.large.LargeTransaction;
-import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
-import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
-import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,13 +47,10 @@ public final class XaBranchStore implements JournaledState {
     private final EpochClock clock;
 
     public XaBranchStore(
-            BrokerCoreSettings settings,
-            InMemoryMessageStore memory,
-            LargeTransactionStore transactions,
-            EpochClock clock) {
+            CoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
         this.transactions = transactions;
-        this.outcomes = new XaOutcomeTable(
-                settings.limits().outcomes(), settings.xa().outcomeRetentionMs());
+        this.outcomes =
+                new XaOutcomeTable(settings.limits().outcomes(), settings.xa().outcomeRetentionMs());
         this.memory = memory;
         this.clock = clock;
     }
@@ -185,8 +182,8 @@ public final class XaBranchStore implements JournaledState {
         branch.work().forEachSent((message, send) -> to.sent(branch.number(), message));
         branch.work()
                 .spilledSends()
-                .forEach(
-                        spilled -> to.pending(branch.number(), spilled.transaction().number()));
+                .forEach(spilled ->
+                        to.pending(branch.number(), spilled.transaction().number()));
         branch.work()
                 .consumed()
                 .forEach((queue, messages) ->
@@ -237,7 +234,8 @@ public final class XaBranchStore implements JournaledState {
     }
 
     private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter journalEffectWriter) {
-        new XaBranchRecordEncoder(journalEffectWriter).completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
+        new XaBranchRecordEncoder(journalEffectWriter)
+                .completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
     }
 
     /** Adds the branches' sent and consumed messages to the audit. */

@@ -1,9 +1,9 @@
 package io.epona.broker.transaction.xa;
 
+import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchWork;
-import io.epona.broker.destination.SendingConnectionIdentity;
 
 /** A session, as seen by the XA branches that it is associated with. */
 public interface XaParticipantSession {

@@ -1,7 +1,7 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.transaction.xa.XaBranch.XaBranchPart;
 
 /**
@@ -31,7 +31,8 @@ public final class XaReplayWindows {
     }
 
     boolean isSpent(XaBranchPart part) {
-        return contains(duplicateDetector.lastSequence(part.producerId() ^ ID_MASK), Integer.toUnsignedLong(part.number()));
+        return contains(
+                duplicateDetector.lastSequence(part.producerId() ^ ID_MASK), Integer.toUnsignedLong(part.number()));
     }
 
     /** Journals that a branch's parts are spent. The next effect must end the group, and be the reason. */

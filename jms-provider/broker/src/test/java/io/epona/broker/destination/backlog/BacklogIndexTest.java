@@ -1,13 +1,13 @@
 package io.epona.broker.destination.backlog;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -18,7 +18,7 @@ import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,7 +69,7 @@ class BacklogIndexTest {
         private final DestinationPolicyResolver policies = new DestinationPolicyResolver(DestinationSettings.DEFAULT);
         private final SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, () -> 0);
         private final BacklogIndexRegistry backlogs = sendDestinations.backlogs();
-        private final BrokerGeneratedMessageEncoder encoder = new BrokerGeneratedMessageEncoder();
+        private final GeneratedMessageEncoder encoder = new GeneratedMessageEncoder();
         private final List<Entry> entries = new ArrayList<>();
         private final Map<Long, Entry> byNumber = new HashMap<>();
         private final MessageQueue queue;
@@ -78,7 +78,13 @@ class BacklogIndexTest {
         Run(long seed) {
             random = new Random(seed);
             DestinationRegistry destinations = new DestinationRegistry(
-                    null, each -> {}, new DeadlineHeap<>(), new SparseChunkCompactor(), policies, sendDestinations, true);
+                    null,
+                    each -> {},
+                    new DeadlineHeap<>(),
+                    new SparseChunkCompactor(),
+                    policies,
+                    sendDestinations,
+                    true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
             destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
@@ -212,8 +218,7 @@ class BacklogIndexTest {
         public EncodedMessage read(QueueEntryChunk chunk, int index) {
             Entry entry = byNumber.get(chunk.number(index));
             StoredMessage message = encoder.encode(
-                    new BrokerGeneratedMessageEncoder.MessageContent(
-                            false, entry.topic, "", Map.of("key", entry.key), ""),
+                    new GeneratedMessageEncoder.MessageContent(false, entry.topic, "", Map.of("key", entry.key), ""),
                     0);
             return EncodedMessage.of(message.buffer(), message.offset(), message.length());
         }

@@ -51,7 +51,8 @@ class DeliveryTraceTest implements DurabilityListener {
 
     private static List<String> details(DeliveryTrace history, long number) {
         return history.of(number).stream()
-                .map(memory -> memory.deliveryTraceDetail().name() + " " + memory.deliveryTraceDetail().detail())
+                .map(memory -> memory.deliveryTraceDetail().name() + " "
+                        + memory.deliveryTraceDetail().detail())
                 .toList();
     }
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, ProducerThrottle.Waiter {
-    private static final BrokerCoreSettings SETTINGS = new BrokerCoreSettings(
+    private static final CoreSettings SETTINGS = new CoreSettings(
             Limits.defaults(),
-            BrokerCoreSettings.DEFAULT_GRACE_MS,
+            CoreSettings.DEFAULT_GRACE_MS,
             false,
             Durability.MEMORY,
             DestinationSettings.DEFAULT,
             Users.none(),
-            BrokerCoreSettings.XaSettings.DEFAULT);
+            CoreSettings.XaSettings.DEFAULT);
 
     private long nowMs;
     private long dueMs;

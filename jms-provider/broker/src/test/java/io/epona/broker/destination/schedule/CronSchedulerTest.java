@@ -2,19 +2,19 @@ package io.epona.broker.destination.schedule;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -48,21 +48,21 @@ class CronSchedulerTest {
     private final List<Runnable> scheduled = new ArrayList<>();
     private long nowMs = Instant.parse("2026-03-28T12:00:30Z").toEpochMilli();
     private long lastDelayMs;
-    private BrokerCoreSettings settings = settings(DestinationSettings.DEFAULT);
+    private CoreSettings settings = settings(DestinationSettings.DEFAULT);
     private Journal journal;
     private BrokerState state;
     private CronScheduler scheduler;
     private FlowControl flow;
 
-    private static BrokerCoreSettings settings(DestinationSettings destinations) {
-        return new BrokerCoreSettings(
+    private static CoreSettings settings(DestinationSettings destinations) {
+        return new CoreSettings(
                 Limits.defaults(),
-                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                CoreSettings.DEFAULT_GRACE_MS,
                 true,
                 Durability.FSYNC,
                 destinations,
                 Users.none(),
-                BrokerCoreSettings.XaSettings.DEFAULT);
+                CoreSettings.XaSettings.DEFAULT);
     }
 
     @BeforeEach
@@ -145,8 +145,7 @@ class CronSchedulerTest {
 
     private void add(String name, String cron) {
         CronExpression line = CronExpression.parse(cron, ZoneId.of("Europe/Berlin"));
-        scheduler.add(
-                new CronSchedule(state.router().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
+        scheduler.add(new CronSchedule(state.router().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
     }
 
     /** The due times of the messages in the queue, taken from their ids. */

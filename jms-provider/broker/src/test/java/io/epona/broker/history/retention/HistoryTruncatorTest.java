@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.message.MessageAges;
+import io.epona.broker.settings.Retention;
 import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.message.MessageAges;
-import io.epona.broker.settings.Retention;
-import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.journal.SimulatedJournal;
 import io.epona.protocol.Durability;
 import java.util.Random;

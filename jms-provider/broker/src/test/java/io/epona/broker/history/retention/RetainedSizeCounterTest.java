@@ -4,22 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.destination.SendDestination;
-import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.BrokerCoreSettings;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder;
-import io.epona.broker.storage.effect.BrokerGeneratedMessageEncoder.MessageContent;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder.MessageContent;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -49,7 +49,7 @@ class RetainedSizeCounterTest {
     @TempDir
     Path directory;
 
-    private final BrokerGeneratedMessageEncoder encoder = new BrokerGeneratedMessageEncoder();
+    private final GeneratedMessageEncoder encoder = new GeneratedMessageEncoder();
     private Journal journal;
     private IndexedJournal indexedJournal;
     private BrokerState state;
@@ -58,14 +58,14 @@ class RetainedSizeCounterTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerCoreSettings settings = new BrokerCoreSettings(
+        CoreSettings settings = new CoreSettings(
                 Limits.defaults(),
-                BrokerCoreSettings.DEFAULT_GRACE_MS,
+                CoreSettings.DEFAULT_GRACE_MS,
                 true,
                 Durability.FSYNC,
                 DestinationSettings.DEFAULT,
                 Users.none(),
-                BrokerCoreSettings.XaSettings.DEFAULT);
+                CoreSettings.XaSettings.DEFAULT);
         state = BrokerState.empty(
                 settings,
                 new DestinationPolicyResolver(DestinationSettings.DEFAULT),

@@ -329,7 +329,9 @@ class SelectiveQueueTest {
             }
             add(++lastNumber, lastNumber, 9);
             queue.recovery().removeNumber(300);
-            iterator = iterator.isAtEnd() ? iterator : new QueueIterator(queue, 1_305, iterator.priority(), iterator.number());
+            iterator = iterator.isAtEnd()
+                    ? iterator
+                    : new QueueIterator(queue, 1_305, iterator.priority(), iterator.number());
         }
 
         List<Long> expected = new ArrayList<>();

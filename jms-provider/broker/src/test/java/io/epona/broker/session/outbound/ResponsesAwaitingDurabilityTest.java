@@ -1,8 +1,8 @@
 package io.epona.broker.session.outbound;
 
-import io.epona.broker.runtime.MessageStageLatencies;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.runtime.MessageStageLatencies.Stage;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.VolatileJournal;

@@ -1,6 +1,5 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.storage.producer.DuplicateSendDetector;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +10,8 @@ import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.runtime.BrokerCoreSettings;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.journal.CheckpointReader;
 import io.epona.journal.CheckpointWriter;
 import io.epona.journal.DurabilityListener;
@@ -154,15 +154,16 @@ class CheckpointContentTest {
 
     @Test
     void shouldKeepSequencesAndRejections() throws Exception {
-        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
         duplicateDetector.advance(1, 10, 800);
         duplicateDetector.reject(1, 7, ErrorCode.TRANSACTION_ROLLED_BACK, 600);
         duplicateDetector.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
         duplicateDetector.advance(2, 5);
 
-        write(journalEffectWriter -> duplicateDetector.checkpointSteps().forEach(statement -> statement.accept(journalEffectWriter)));
+        write(journalEffectWriter ->
+                duplicateDetector.checkpointSteps().forEach(statement -> statement.accept(journalEffectWriter)));
 
-        DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        DuplicateSendDetector restored = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
         assertEquals(10, restored.lastSequence(1));
         assertEquals(duplicateDetector.rejections(1), restored.rejections(1));
@@ -172,10 +173,10 @@ class CheckpointContentTest {
 
     @Test
     void shouldWriteRejectionsMissingFromTheJournalOnce() throws Exception {
-        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
         duplicateDetector.rejectUnrecorded(2, 4, ErrorCode.RESOURCES_EXHAUSTED);
         duplicateDetector.rejectUnrecorded(2, 6, ErrorCode.RESOURCES_EXHAUSTED);
-        DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        DuplicateSendDetector restored = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
 
         write(journalEffectWriter -> {
             duplicateDetector.recordPendingRejections(1, journalEffectWriter);
@@ -194,12 +195,12 @@ class CheckpointContentTest {
 
     @Test
     void shouldRewriteOnlyStateRecordedBeforeAPosition() throws Exception {
-        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        DuplicateSendDetector duplicateDetector = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
         duplicateDetector.advance(1, 10, 800);
         duplicateDetector.advance(2, 20, 1_600);
         duplicateDetector.reject(3, 5, ErrorCode.TRANSACTION_ROLLED_BACK, 100);
         duplicateDetector.advance(3, 30, 1_600);
-        DuplicateSendDetector restored = new DuplicateSendDetector(1, BrokerCoreSettings.REJECTION_LIMIT);
+        DuplicateSendDetector restored = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
 
         write(journalEffectWriter -> {
             assertTrue(duplicateDetector.rewriteBefore(1_000, journalEffectWriter, 100));

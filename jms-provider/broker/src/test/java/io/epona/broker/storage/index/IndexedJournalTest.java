@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.message.queue.QueueScanBudget;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.message.selector.SelectorSyntaxException;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -206,7 +206,9 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     private List<Long> positions(String selector) {
         try {
             return positions(indexedJournal.walk(
-                    journal.oldestPosition(), journal.appendPosition(), indexedJournal.queryFor(MessageSelector.parse(selector))));
+                    journal.oldestPosition(),
+                    journal.appendPosition(),
+                    indexedJournal.queryFor(MessageSelector.parse(selector))));
         } catch (SelectorSyntaxException e) {
             throw new AssertionError(selector, e);
         }
@@ -230,7 +232,8 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
         append();
         long second = positions("order = 0").get(1);
         awaitIndexes();
-        IndexedJournalScan scan = indexedJournal.walk(journal.oldestPosition(), second, MessageIndexQuery.messageId("ID:none"));
+        IndexedJournalScan scan =
+                indexedJournal.walk(journal.oldestPosition(), second, MessageIndexQuery.messageId("ID:none"));
 
         positions(scan);
 
@@ -298,8 +301,8 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
 
         append();
 
-        for (long position :
-                positions(indexedJournal.walk(end, journal.appendPosition(), null)).subList(0, RARE - 1)) {
+        for (long position : positions(indexedJournal.walk(end, journal.appendPosition(), null))
+                .subList(0, RARE - 1)) {
             assertTrue(prefilter.mayMatch(position, 100, new QueueScanBudget()), "position=" + position);
         }
         assertTrue(prefilter.mayMatch(-1, 100, new QueueScanBudget()), "a message in memory");

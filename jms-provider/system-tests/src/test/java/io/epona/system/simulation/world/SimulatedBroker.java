@@ -1,10 +1,10 @@
 package io.epona.system.simulation.world;
 
 import io.epona.broker.core.BrokerCore;
-import io.epona.broker.replica.SimulatedCluster;
-import io.epona.broker.runtime.BrokerCoreSettings;
-import io.epona.broker.settings.Budgets;
 import io.epona.broker.core.transport.BrokerTransport;
+import io.epona.broker.replica.SimulatedCluster;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.settings.Budgets;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
@@ -36,7 +36,7 @@ public final class SimulatedBroker {
 
     private final VirtualScheduler scheduler;
     private final SimulatedNetwork network;
-    private final BrokerCoreSettings settings;
+    private final CoreSettings settings;
     private final long diskLatencyNs;
     private final List<SimulatedStore> nodes = new ArrayList<>();
     /** Null for a single broker. */
@@ -71,7 +71,7 @@ public final class SimulatedBroker {
     public SimulatedBroker(
             VirtualScheduler scheduler,
             SimulatedNetwork network,
-            BrokerCoreSettings settings,
+            CoreSettings settings,
             JournalConfig.Builder journalConfig,
             long diskLatencyNs,
             boolean isCluster) {

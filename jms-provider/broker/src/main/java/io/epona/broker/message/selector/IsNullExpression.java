@@ -1,0 +1,15 @@
+package io.epona.broker.message.selector;
+
+/** {@code IS NULL}. */
+record IsNullExpression(SelectorFieldReference field) implements SelectorExpression {
+    @Override
+    public void evaluate(SelectorFieldReader fields, SelectorValue result) {
+        field.evaluate(fields, result);
+        result.setBoolean(result.isNull());
+    }
+
+    @Override
+    public SelectorStaticType type() {
+        return SelectorStaticType.BOOLEAN;
+    }
+}

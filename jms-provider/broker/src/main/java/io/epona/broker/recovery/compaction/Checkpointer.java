@@ -1,0 +1,207 @@
+package io.epona.broker.recovery.compaction;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.effect.CheckpointEffectSink;
+import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.journal.CheckpointWriter;
+import io.epona.journal.Journal;
+import io.epona.protocol.Durability;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Periodically writes a checkpoint of the broker's state, so that startup need not read the whole log.
+ *
+ * <p>The checkpoint is written in short steps between frames, while the state changes. Recovery applies all effects
+ * since the checkpoint began. Effects are idempotent, so it does not matter which of them the checkpoint already
+ * contains.
+ */
+public final class Checkpointer {
+    /** The budget of one step, in entries. Even an empty queue has a cost. */
+    private static final int STEP_LIMIT = 16_384;
+
+    private static final int QUEUE_COST = 16;
+    private static final int STATEMENT_COST = 16;
+
+    /** A checkpoint is due when the log has grown by this multiple of the last checkpoint's size. */
+    private static final int INTERVAL_FACTOR = 4;
+
+    /** The minimum interval between checkpoints, in segments. */
+    private static final int INTERVAL_SEGMENTS = 2;
+
+    /**
+     * The minimum interval, in segments, after a checkpoint that is not tiny: thousands of queues take little space but
+     * a long time to write.
+     */
+    private static final int LONG_INTERVAL_SEGMENTS = 6;
+
+    private static final int LONG_INTERVAL_FACTOR = 64;
+
+    /** The log growth since the last checkpoint that justifies another one at shutdown. */
+    private static final long WORTHWHILE_LENGTH = 1024 * 1024;
+
+    private final Journal journal;
+    private final SentMessageRouter router;
+    private final DestinationRegistry destinations;
+    private final List<JournaledState> recorded;
+    private final JournalEffectWriter effects;
+
+    private long lastPosition;
+    private long lastLength;
+    private long position;
+    private CheckpointWriter writer;
+    private CheckpointEffectSink sink;
+    private Iterator<Consumer<JournalEffectWriter>> statements;
+    private Iterator<MessageQueue> queues;
+    private MessageQueue queue;
+    private int priority;
+    private long number;
+    private boolean isCommitted;
+    private boolean isRequested;
+
+    public Checkpointer(Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
+        this.journal = journal;
+        this.router = state.router();
+        this.destinations = state.destinations();
+        this.recorded = recorded;
+        effects = new JournalEffectWriter(Durability.OS, state.effects().versions());
+        lastPosition = recovery.checkpointPosition();
+        lastLength = recovery.checkpointLength();
+    }
+
+    /**
+     * Performs one step if there is work.
+     *
+     * @return whether another step should follow
+     */
+    public boolean step() {
+        if (writer == null) {
+            if (!isDue()) {
+                return false;
+            }
+            begin();
+        } else if (isCommitted) {
+            if (writer.isDone()) {
+                end();
+            }
+            return false;
+        }
+        if (writer.failure() != null) {
+            end();
+            return false;
+        }
+        if (!writer.isSaturated() && !writeSome(STEP_LIMIT)) {
+            commit();
+        }
+        return !isCommitted;
+    }
+
+    /** Requests a checkpoint soon, so that the next startup does not read the damaged part of the log. */
+    public void request() {
+        isRequested = true;
+    }
+
+    private boolean isDue() {
+        long longInterval = (long) LONG_INTERVAL_SEGMENTS * journal.segmentLength();
+        long interval = Math.max(
+                Math.max((long) INTERVAL_SEGMENTS * journal.segmentLength(), INTERVAL_FACTOR * lastLength),
+                Math.min(longInterval, LONG_INTERVAL_FACTOR * lastLength));
+        return isRequested || journal.appendPosition() - lastPosition >= interval;
+    }
+
+    private void begin() {
+        isRequested = false;
+        position = journal.appendPosition();
+        writer = journal.beginCheckpoint();
+        sink = new CheckpointEffectSink(writer);
+        effects.open(sink);
+        isCommitted = false;
+        writeNumbers();
+        statements = recorded.stream()
+                .flatMap(part -> part.checkpointSteps().stream())
+                .iterator();
+        queues = destinations.durableQueuesSnapshot().iterator();
+        nextQueue();
+    }
+
+    private void writeNumbers() {
+        effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
+    }
+
+    private void nextQueue() {
+        queue = queues.hasNext() ? queues.next() : null;
+        priority = 0;
+        number = 0;
+        if (queue != null) {
+            for (Object holder : queue.awaitedHolders().all()) {
+                effects.consumersAttached((ConnectionId) holder, queue.number());
+            }
+        }
+    }
+
+    /** @return whether more remains to be written */
+    private boolean writeSome(int limit) {
+        int budget = limit;
+        while (statements.hasNext() && budget > 0) {
+            statements.next().accept(effects);
+            budget -= STATEMENT_COST;
+        }
+        while (queue != null && budget > 0) {
+            boolean isEmpty = queue.messageCount() == 0;
+            QueueEntryChunk chunk = isEmpty ? null : queue.chunkAfter(priority, number);
+            if (chunk != null) {
+                effects.messagesIndexed(queue.number(), priority, chunk);
+                number = chunk.number(chunk.size() - 1);
+                budget -= chunk.size();
+            } else if (isEmpty || ++priority == MessageQueue.PRIORITIES) {
+                nextQueue();
+                budget -= QUEUE_COST;
+            } else {
+                number = 0;
+            }
+        }
+        return statements.hasNext() || queue != null;
+    }
+
+    private void commit() {
+        // A large transaction may commit while the checkpoint is written, and its record does not say how many message
+        // numbers it used.
+        writeNumbers();
+        sink.flush();
+        lastLength = writer.length();
+        writer.commit();
+        isCommitted = true;
+    }
+
+    private void end() {
+        // A failed checkpoint is retried when the next one is due; until then, startup merely takes longer.
+        lastPosition = position;
+        writer = null;
+        sink = null;
+    }
+
+    /** Writes a checkpoint at shutdown, which closing the journal completes. Blocks while it is written. */
+    public void finish(Runnable pause) {
+        if (writer != null && isCommitted && writer.isDone()) {
+            end();
+        }
+        if (writer == null && (isRequested || journal.appendPosition() - lastPosition >= WORTHWHILE_LENGTH)) {
+            begin();
+        }
+        while (writer != null && !isCommitted && writer.failure() == null) {
+            if (writer.isSaturated()) {
+                pause.run();
+            } else if (!writeSome(STEP_LIMIT)) {
+                commit();
+            }
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.protocol.ErrorCode;
+import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.Collection;
+import java.util.function.Predicate;
+
+/** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
+public final class ConsumerRegistry {
+
+    private final BrokerConnection connection;
+    private final AllConnectionsTotals totals;
+    private final ConsumedQueueRecorder consumedQueues;
+    private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
+
+    /** The number of open consumers of each durable queue. */
+    private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
+
+    ConsumerRegistry(BrokerConnection connection, AllConnectionsTotals totals, ConsumedQueueRecorder consumedQueues) {
+        this.connection = connection;
+        this.totals = totals;
+        this.consumedQueues = consumedQueues;
+    }
+
+    int count() {
+        return consumers.size();
+    }
+
+    /** Returns the consumers in no particular order. */
+    Collection<BrokerConsumer> all() {
+        return consumers.values();
+    }
+
+    /** Returns null if there is no such consumer. */
+    public BrokerConsumer find(int number) {
+        return consumers.get(number);
+    }
+
+    /** Returns the number of a consumer's session, or 0 if there is no such consumer. */
+    public int sessionOf(int number) {
+        BrokerConsumer consumer = consumers.get(number);
+        return consumer == null ? 0 : consumer.session().number();
+    }
+
+    /** Whether the connection has an open consumer of the given durable queue. */
+    boolean isConsuming(MessageQueue queue) {
+        return consumersByQueue.get(queue.number()) > 0;
+    }
+
+    /** Adds a new consumer and, for a durable queue, journals that the connection may hold its messages. */
+    void add(BrokerConsumer consumer, boolean isResumed) {
+        register(consumer);
+        MessageQueue queue = consumer.queue();
+        if (queue.isDurable()) {
+            consumersByQueue.incrementAndGet(queue.number());
+            consumedQueues.attach(queue, isResumed);
+        }
+    }
+
+    private void register(BrokerConsumer consumer) {
+        consumers.put(consumer.number(), consumer);
+        totals.addConsumers(1);
+        consumer.session().consumers().put(consumer.number(), consumer);
+    }
+
+    /**
+     * Returns the consumer that receives deliveries loaded from another consumer of this connection, creating it if
+     * needed.
+     *
+     * @return null if the session does not exist (it may have been closed meanwhile) or the consumer limit is reached
+     */
+    BrokerConsumer findOrAddLoaded(int sessionNumber, int number, BrokerConsumer source) {
+        BrokerSession session = connection.findSession(sessionNumber);
+        BrokerConsumer known = consumers.get(number);
+        if (known != null && (!known.isLoaded() || known.session() != session || known.queue() != source.queue())) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + number);
+        } else if (session == null || known == null && consumers.size() >= CoreSettings.MAX_PER_CONNECTION) {
+            return null;
+        } else if (known != null) {
+            return known;
+        }
+        BrokerConsumer loaded = new BrokerConsumer(session, connection, number, source);
+        register(loaded);
+        if (loaded.queue().isDurable()) {
+            consumedQueues.addHolder(loaded.queue());
+        }
+        return loaded;
+    }
+
+    public void close(BrokerConsumer consumer, long deliveredTo) {
+        if (!consumer.isClosed()) {
+            consumer.close(deliveredTo);
+            if (consumer.queue().isDurable()) {
+                consumersByQueue.decrementAndGet(consumer.queue().number());
+            }
+        }
+        removeIfSettled(consumer);
+        consumedQueues.recordDetachments();
+    }
+
+    /**
+     * Closes a consumer and requeues its unacknowledged messages, because the client is gone or has not reopened it.
+     *
+     * @param reason why the messages are requeued. A client that closes gracefully has already reported which of them
+     *     reached the application
+     */
+    void closeAndRequeue(BrokerConsumer consumer, RequeueReason reason) {
+        // A closed consumer holds only messages that reached the application, unless they were loaded: 1. The client
+        // requests a load. 2. Its socket is lost before the response arrives. 3. The client does not know that the
+        // loaded consumer exists, so it does not reopen it, and has delivered none of its messages.
+        boolean isSeen = consumer.isClosed() && !consumer.isLoaded() && reason == RequeueReason.UNSEEN;
+        close(consumer, Long.MAX_VALUE);
+        consumer.requeueAll(isSeen ? RequeueReason.DELIVERED : reason);
+        removeIfSettled(consumer);
+        consumedQueues.recordDetachments();
+    }
+
+    /**
+     * Closes all consumers of the matching queues, which were deleted or are no longer permitted, and requeues their
+     * unacknowledged messages.
+     *
+     * @return whether the client believes any of these consumers to be open
+     */
+    boolean dropAll(Predicate<MessageQueue> matches) {
+        boolean wasOpen = false;
+        for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
+            if (matches.test(consumer.queue())) {
+                wasOpen |= !consumer.isClosed();
+                close(consumer, Long.MAX_VALUE);
+                consumer.requeueAll(RequeueReason.UNSEEN);
+                removeIfSettled(consumer);
+            }
+        }
+        consumedQueues.recordDetachments();
+        return wasOpen;
+    }
+
+    /**
+     * Removes a consumer if it is closed and fully settled. This may happen within a group of records, so the
+     * detachment is journaled later, by {@link ConsumedQueueRecorder#recordDetachments}.
+     */
+    public void removeIfSettled(BrokerConsumer consumer) {
+        if (consumer.isClosedAndSettled()) {
+            consumer.leaveSubscription();
+            consumer.session().consumers().remove(consumer.number());
+            MessageQueue queue = consumer.queue();
+            boolean wasThere = consumers.remove(consumer.number()) != null;
+            totals.addConsumers(wasThere ? -1 : 0);
+            if (wasThere && queue.isDurable()) {
+                consumedQueues.removeHolder(queue);
+            }
+        }
+    }
+
+    /** Requeues the messages that the closed consumers of a queue have not settled. */
+    void requeueAllOf(MessageQueue queue) {
+        for (BrokerConsumer consumer : consumers.values()) {
+            if (consumer.queue() == queue) {
+                consumer.requeueAll(RequeueReason.UNSEEN);
+            }
+        }
+    }
+
+    /** Makes the consumers eligible for dispatch again, now that the socket is writable. */
+    public void onWritable() {
+        for (BrokerConsumer consumer : consumers.values()) {
+            consumer.requestDispatch();
+        }
+    }
+
+    /** Closes the consumers that the client has not reopened on its new socket, and keeps the others attached. */
+    void finishResume() {
+        for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
+            if (consumer.generation() != connection.generation()) {
+                closeAndRequeue(consumer, RequeueReason.UNSEEN);
+            } else {
+                consumer.claims().onResumeComplete();
+                consumedQueues.attachAfterResume(consumer.queue());
+            }
+        }
+    }
+}

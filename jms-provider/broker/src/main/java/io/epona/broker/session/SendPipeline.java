@@ -1,0 +1,382 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.flow.BlockedSendQueue;
+import io.epona.broker.destination.flow.ConsumerBackpressure;
+import io.epona.broker.destination.flow.FlowControl;
+import io.epona.broker.destination.flow.ProducerCredit;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.flow.SendCapacityCheck;
+import io.epona.broker.destination.flow.SendMode;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.WriteDurabilityScope;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.buffer.NioBuffer;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.compression.MessageCompression;
+import java.util.List;
+
+/**
+ * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
+ *
+ * <p>The unit of that path is a <em>run</em>: consecutive messages of a batch that have the same outcome. A message that
+ * may have an outcome of its own is a run of one.
+ *
+ * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
+ * commits of the session wait in {@link BlockedSendQueue}.
+ */
+public final class SendPipeline {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SendPipeline.class);
+
+    private final SendingConnectionIdentity sender;
+    private final ConnectionAuthorizer authorizer;
+    private final TransactionSendBuffer transaction;
+    private final ProducerCredit credit;
+    private final BlockedSendQueue blocked;
+    private final SendCapacityCheck capacity;
+    private final SessionConfirmationSender confirmer;
+    private final SentMessageRouter router;
+    private final JournalEffectWriter effects;
+    private final InMemoryMessageStore memory;
+    private final ProducerThrottle throttle;
+    private final ConsumerBackpressure backpressure;
+    private final DeliveryStatistics statistics;
+
+    /** The destination of the previous send, already authorized; null if there is none. */
+    private SendDestination lastDestination;
+
+    SendPipeline(
+            SendingConnectionIdentity sender,
+            ConnectionAuthorizer authorizer,
+            TransactionSendBuffer transaction,
+            ProducerCredit credit,
+            BlockedSendQueue blocked,
+            SendCapacityCheck capacity,
+            SessionConfirmationSender confirmer,
+            SentMessageRouter router,
+            JournalEffectWriter effects,
+            InMemoryMessageStore memory,
+            FlowControl flow,
+            DeliveryStatistics statistics) {
+        this.sender = sender;
+        this.authorizer = authorizer;
+        this.transaction = transaction;
+        this.credit = credit;
+        this.blocked = blocked;
+        this.capacity = capacity;
+        this.confirmer = confirmer;
+        this.router = router;
+        this.effects = effects;
+        this.memory = memory;
+        this.statistics = statistics;
+        this.throttle = flow.throttle();
+        this.backpressure = flow.backpressure();
+    }
+
+    /**
+     * Processes messages with consecutive sequences. The outcome is that of sending them one by one.
+     *
+     * @param sequence that of the first message; 0 if the client expects no confirmations
+     * @param messages not retained
+     */
+    public void send(long sequence, boolean isTransacted, List<StoredMessage> messages) {
+        SendMode mode = SendMode.of(sequence, isTransacted);
+        int count = messages.size();
+        // A message for another destination than the last one goes alone, which authorizes the destination.
+        int runStart = count > 1 && isForLastTarget(messages.get(0)) ? 0 : 1;
+        for (int i = 0; i < count; i++) {
+            long next = sequence == 0 ? 0 : sequence + i;
+            if (i == runStart && isRun(next, mode, messages, i)) {
+                sendOrBlock(next, mode, messages, i, count);
+                return;
+            } else if (validate(next, mode, messages.get(i))) {
+                sendOrBlock(next, mode, messages, i, i + 1);
+            }
+        }
+    }
+
+    private boolean isForLastTarget(StoredMessage message) {
+        return lastDestination != null && message.isIntact() && router.isFor(lastDestination, message);
+    }
+
+    /**
+     * Whether the messages from an index on have the same outcome: they are valid, within the credit, alike in destination
+     * and durability, and there is room for all of them.
+     */
+    private boolean isRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
+        if (mode == SendMode.UNCONFIRMED
+                || lastDestination == null
+                || lastDestination.sendGate() != null
+                || !blocked.isEmpty()
+                || mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)
+                || throttle.isDiskFull()) {
+            return false;
+        }
+        Durability level = null;
+        int length = 0;
+        for (int i = from; i < messages.size(); i++) {
+            StoredMessage message = messages.get(i);
+            if (!credit.covers(length)
+                    || !message.isIntact()
+                    || !hasValidCompression(message)
+                    || !router.isFor(lastDestination, message)
+                    || level != null && router.levelOf(message) != level) {
+                return false;
+            }
+            level = router.levelOf(message);
+            length += message.length();
+        }
+        return capacity.hasRoomFor(mode, lastDestination, messages.size() - from, length);
+    }
+
+    /** @return false if the message was dropped */
+    private boolean validate(long sequence, SendMode mode, StoredMessage message) {
+        if (!message.isIntact()) {
+            rejectCorrupt(sequence, mode, message);
+            return false;
+        }
+        if (!hasValidCompression(message)) {
+            throw new ProtocolViolationException(
+                    ErrorCode.MALFORMED_FRAME,
+                    "compressed message declares an invalid length, or compression is not accepted yet: length="
+                            + message.length() + " limit=" + Protocol.MAX_MESSAGE_LENGTH + " effectsVersion="
+                            + effects.versions().active());
+        }
+        return true;
+    }
+
+    /** Processes the run {@code [from, to)} now, or queues it until its destination accepts messages. */
+    private void sendOrBlock(long sequence, SendMode mode, List<StoredMessage> messages, int from, int to) {
+        int length = 0;
+        for (int i = from; i < to; i++) {
+            credit.use(messages.get(i).length());
+            length += messages.get(i).length();
+        }
+        if (!blocked.isEmpty() && !capacity.tryChargeBlockedSend()) {
+            blocked.rejectAllBlocked();
+        }
+        DestinationSendGate gate = blocked.isEmpty() ? trySend(sequence, mode, messages, from, to, length) : null;
+        if (gate != null || !blocked.isEmpty()) {
+            assert to == from + 1 : "a run of several messages is blocked";
+            router.requireWellFormed(messages.get(from));
+            blocked.add(new BlockedSend(sequence, mode, memory.store(messages.get(from))), gate);
+        }
+    }
+
+    /**
+     * @param length the total size of the run's messages
+     * @return the gate that the run must wait for, or null if it was accepted or rejected
+     */
+    private DestinationSendGate trySend(
+            long sequence, SendMode mode, List<StoredMessage> messages, int from, int to, int length) {
+        // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
+        if (mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)) {
+            confirmer.repeatOutcome(sequence, length);
+            return null;
+        }
+        StoredMessage first = messages.get(from);
+        boolean isDiskFull = throttle.isDiskFull();
+        try {
+            if (isDiskFull && (mode != SendMode.UNCONFIRMED || memory.isFull())) {
+                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            // 1. Authorize.
+            SendDestination destination = router.route(first, lastDestination, authorizer);
+            lastDestination = destination;
+            // 2. Admit: check the disk and the heap, then the destination's own limits.
+            capacity.admit(mode, destination, to - from, length);
+            if (mode == SendMode.CONFIRMED && mustWait(destination.sendGate())) {
+                return destination.sendGate();
+            }
+            // 3. Append. The credit of a confirmed send returns with its confirmation.
+            if (mode == SendMode.CONFIRMED) {
+                appendAndConfirm(destination, sequence, messages, from, to, length);
+                return null;
+            } else if (mode == SendMode.TRANSACTED) {
+                addToTransaction(destination, messages, from, to, length);
+            } else {
+                publishUnconfirmed(destination, first);
+            }
+        } catch (RequestRejectedException e) {
+            // Even a run of several: the disk may have filled up since it was chosen.
+            for (int i = from; i < to; i++) {
+                reject(sequence + (i - from), mode, messages.get(i), e, isDiskFull);
+            }
+        }
+        if (mode == SendMode.UNCONFIRMED) {
+            // The warning precedes the credit, so that the client sends no more than a window without heeding it.
+            requireConfirmationsNearLimit();
+        }
+        credit.replenish(length);
+        return null;
+    }
+
+    /** Whether a confirmed send must wait for its destination. Rejects it if it cannot. */
+    private boolean mustWait(DestinationSendGate gate) throws RequestRejectedException {
+        boolean isClosed = gate != null && !gate.isOpen();
+        if (isClosed && (gate.isRejecting() || memory.isExhausted())) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
+        }
+        return isClosed;
+    }
+
+    /** Appends a run, and confirms it once the append has reached the run's durability level. */
+    private void appendAndConfirm(
+            SendDestination destination, long sequence, List<StoredMessage> messages, int from, int to, int length) {
+        confirmer.recordDeferredRejections();
+        try (WriteDurabilityScope scope = effects.require(router.levelOf(messages.get(from)))) {
+            long before = effects.lastPosition();
+            long last = sequence + (to - from) - 1;
+            ProducerSequence origin = new ProducerSequence(confirmer.producerId(), sequence);
+            boolean areStored = router.publishAll(destination, messages, from, to, sender, origin, true);
+            backpressure.onAccepted(credit, router.lastQueues(destination), length);
+            confirmer.advance(last, before);
+            confirmer.confirm(scope.confirmablePosition(), last, length, to - from);
+            if (!areStored) {
+                requireConfirmationsNearLimit();
+            }
+        }
+    }
+
+    /** The commit publishes and confirms the messages. */
+    private void addToTransaction(
+            SendDestination destination, List<StoredMessage> messages, int from, int to, int length) {
+        for (int i = from; i < to; i++) {
+            transaction.add(destination, messages.get(i));
+        }
+        backpressure.onAccepted(credit, destination.queues(), length);
+    }
+
+    private void publishUnconfirmed(SendDestination destination, StoredMessage message) {
+        DestinationSendGate gate = destination.sendGate();
+        boolean isOverLimit = gate != null && !gate.hasRoom();
+        router.publish(destination, message, sender, null, true);
+        if (isOverLimit) {
+            gate.onOverrun();
+            backpressure.onAcceptedOverLimit(credit, gate, message.length());
+        } else {
+            backpressure.onAcceptedUnconfirmed(credit, router.lastQueues(destination), message.length());
+        }
+    }
+
+    /**
+     * A rejected transacted send marks its transaction rollback-only, unless it is a reply to a requester that has gone: see
+     * {@link SendDestination#failsTransactions}.
+     */
+    private void reject(
+            long sequence, SendMode mode, StoredMessage message, RequestRejectedException reason, boolean isDiskFull) {
+        if (mode == SendMode.CONFIRMED && isDiskFull) {
+            confirmer.rejectUnjournaled(sequence, reason.code(), reason.getMessage());
+        } else if (mode == SendMode.CONFIRMED) {
+            confirmer.reject(sequence, reason.code(), reason.getMessage());
+        } else if (mode == SendMode.UNCONFIRMED) {
+            router.logRejection(sender.name(), reason);
+        } else if (reason.code() == ErrorCode.INVALID_DESTINATION && router.isForTemporary(message)) {
+            router.logRejection(sender.name(), reason);
+            transaction.addDropped();
+        } else {
+            transaction.addRejected(reason.code(), reason.getMessage());
+        }
+    }
+
+    /** Checks the declared length only: decompressing every message would cost the event loop too much. */
+    private boolean hasValidCompression(StoredMessage message) {
+        return !MessageCompression.isCompressed(message.buffer(), message.offset(), message.length())
+                || effects.versions().allows(EffectsSchemaVersions.COMPRESSION)
+                        && MessageCompression.hasValidLength(message.buffer(), message.offset(), message.length());
+    }
+
+    /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */
+    void onPermissionsChanged() {
+        lastDestination = null;
+        transaction.targets().forEach(destination -> {
+            try {
+                authorizer.checkSend(destination.nameText(), destination.isQueue());
+            } catch (RequestRejectedException e) {
+                transaction.addRejected(e.code(), e.getMessage());
+            }
+        });
+    }
+
+    /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */
+    void requireConfirmationsNearLimit() {
+        if (capacity.isNearLimit(lastDestination)) {
+            confirmer.requireConfirmations();
+        }
+    }
+
+    /**
+     * Handles a checksum failure by closing the socket, so that the client resumes and resends in order from this
+     * message. The client keeps no copy of an unconfirmed send: such a message is dropped and the socket stays open, so
+     * that the following ones are not lost with it.
+     */
+    private void rejectCorrupt(long sequence, SendMode mode, StoredMessage message) {
+        statistics.onDamagedInTransit();
+        if (mode != SendMode.UNCONFIRMED) {
+            // The client counts attempts by this text, so it must not vary with the damage.
+            throw new ProtocolViolationException(
+                    ErrorCode.DAMAGED_IN_TRANSIT,
+                    "sent message failed its checksum: session=" + confirmer.sessionNumber() + " sequence=" + sequence
+                            + " checksum=" + Integer.toHexString(message.checksum()));
+        }
+        credit.use(message.length());
+        credit.replenish(message.length());
+        LOGGER.warn(
+                "non-persistent message failed its checksum and was dropped: client={} length={}",
+                sender.name(),
+                message.length());
+    }
+
+    /** A send that waits until its destination accepts messages. The message is kept in a memory slot meanwhile. */
+    private final class BlockedSend implements BlockedSendQueue.BlockedOperation {
+        private final long sequence;
+        private final SendMode mode;
+        private final long slot;
+
+        BlockedSend(long sequence, SendMode mode, long slot) {
+            this.sequence = sequence;
+            this.mode = mode;
+            this.slot = slot;
+        }
+
+        @Override
+        public DestinationSendGate attempt() {
+            StoredMessage message = memory.message(slot, new NioBuffer());
+            DestinationSendGate gate = trySend(sequence, mode, List.of(message), 0, 1, message.length());
+            if (gate == null) {
+                drop();
+            }
+            return gate;
+        }
+
+        @Override
+        public void reject(DestinationSendGate gate, long waitedMs) {
+            confirmer.rejectTimedOut(sequence, memory.length(slot), gate, waitedMs);
+            drop();
+        }
+
+        @Override
+        public void drop() {
+            memory.release(slot);
+        }
+
+        @Override
+        public void audit(ReferenceCountCheck check) {
+            check.addSlot(slot);
+        }
+    }
+}

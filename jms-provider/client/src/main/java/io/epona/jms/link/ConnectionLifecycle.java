@@ -1,0 +1,459 @@
+package io.epona.jms.link;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ConnectionEnding;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.FrameSessions;
+import io.epona.protocol.wire.WelcomeDecoder;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
+final class ConnectionLifecycle implements FrameReader.Owner {
+    private static final AsyncLogger LOG = AsyncLogger.of(ConnectionLifecycle.class);
+    private static final long CLOSE_TIMEOUT_MS = 1_000;
+
+    private final EponaUri uri;
+    private final Credentials credentials;
+    private final ClientLoop loop;
+    private final ClientPlatform platform;
+    private final FrameWriter writer;
+    private final FrameRoutingTable routingTable;
+    private final TemporaryDestinationRegistry temporaryNames;
+    private final InboundFrameRouter router;
+    private final Consumer<ErrorCodeAndText> onFailure;
+    private final BrokerDialer dialer;
+    private final ReconnectScheduler reconnects;
+    private final Heartbeats heartbeats;
+    private final DamagedMessageResendLimit resends = new DamagedMessageResendLimit();
+    private ConnectionIdentity identity;
+    private volatile ConnectionState state = ConnectionState.NEW;
+    private FrameReader reader;
+    /** Completed when the first connect or the first handshake ends. */
+    private CompletableFuture<Void> waiting = new CompletableFuture<>();
+
+    /** The sessions still to check during a resume, starting with the first that had not resumed at the last check. */
+    private final ArrayDeque<ClientSession> resuming = new ArrayDeque<>();
+
+    private final ReconnectBackoff initialBackoff;
+    /** The deadline for retrying the initial connect. */
+    private long firstDeadlineNs;
+
+    /** Until then, a close waits for the large frame that last made progress. */
+    private long transferDeadlineNs;
+
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private boolean isHandshakeRequested;
+    private ErrorCodeAndText failure;
+    private volatile long brokerRunId;
+    private volatile int protocolVersion;
+    private volatile boolean checksSends;
+
+    ConnectionLifecycle(
+            BrokerUriAndCredentials target,
+            SharedClientEventLoop.Lease lease,
+            FrameWriter writer,
+            FrameRoutingTable routingTable,
+            TemporaryDestinationRegistry temporaryNames,
+            Consumer<ErrorCodeAndText> onFailure) {
+        this.uri = target.uri();
+        this.platform = lease.platform();
+        RandomGenerator random = platform.newRandom();
+        identity = ConnectionIdentity.of(uri, random);
+        initialBackoff = new ReconnectBackoff(random);
+        this.credentials = target.credentials();
+        this.loop = lease.loop();
+        this.transferDeadlineNs = loop.nowNs();
+        this.writer = writer;
+        this.routingTable = routingTable;
+        this.temporaryNames = temporaryNames;
+        this.onFailure = onFailure;
+        router = new InboundFrameRouter(routingTable, this::checkResumed);
+        dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
+        reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
+        heartbeats = new Heartbeats(loop, writer);
+    }
+
+    /** From the last handshake; any thread. */
+    int protocolVersion() {
+        return protocolVersion;
+    }
+
+    /** Whether the broker checks permissions on sends, according to the last handshake; any thread. */
+    boolean checksSends() {
+        return checksSends;
+    }
+
+    /** The broker's run id from the last handshake, 0 before the first; any thread. */
+    long brokerRunId() {
+        return brokerRunId;
+    }
+
+    /** Whether a socket to a broker is established, with all sessions resumed; any thread. */
+    boolean isConnected() {
+        ConnectionState current = state;
+        return current == ConnectionState.LIVE || current == ConnectionState.IDLE;
+    }
+
+    /** See {@link Heartbeats#unresponsiveNs}; any thread. */
+    long unresponsiveNs() {
+        return heartbeats.unresponsiveNs();
+    }
+
+    private void moveTo(ConnectionState next) {
+        if (!state.permits(next)) {
+            throw new IllegalStateException("illegal connection state transition: from=" + state + " to=" + next);
+        }
+        state = next;
+    }
+
+    /** Connects the first socket. */
+    void connect(CompletableFuture<Void> outcome) {
+        waiting = outcome;
+        startDialing();
+    }
+
+    private void startDialing() {
+        startFirstDeadline();
+        moveTo(ConnectionState.DIALING);
+        dialer.startRound();
+    }
+
+    private void startFirstDeadline() {
+        firstDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+    }
+
+    /** Starts the handshake on the first link, or on a new one if that was lost. */
+    void handshake(String clientId, CompletableFuture<Void> outcome) {
+        waiting = outcome;
+        if (state == ConnectionState.CLOSED) {
+            fail(waiting, new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
+            return;
+        }
+        isHandshakeRequested = true;
+        identity = identity.withClientId(clientId);
+        if (state == ConnectionState.IDLE) {
+            startFirstDeadline();
+            dialer.allowRound();
+            sendHello();
+        } else {
+            startDialing();
+        }
+    }
+
+    private FrameListener onConnected(FrameLink link) {
+        dropUnwelcomed();
+        FrameReader connected = new FrameReader(link, this, router);
+        reader = connected;
+        if (credentials.isAnonymous()) {
+            onReachable();
+        } else {
+            connected.authenticate(new ScramHandshake(credentials, loop, platform, () -> {
+                if (reader == connected) {
+                    onReachable();
+                }
+            }));
+        }
+        return connected;
+    }
+
+    /** The broker has accepted the link and authenticated the user, if there is one. */
+    private void onReachable() {
+        if (state == ConnectionState.LOST || isHandshakeRequested) {
+            sendHello();
+        } else {
+            dialer.onSucceeded();
+            moveTo(ConnectionState.IDLE);
+            waiting.complete(null);
+        }
+    }
+
+    private void sendHello() {
+        boolean isResumed = state == ConnectionState.LOST;
+        if (state == ConnectionState.DIALING || state == ConnectionState.IDLE) {
+            moveTo(ConnectionState.GREETING);
+        }
+        reader.writeNow(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS)));
+    }
+
+    @Override
+    public void onWelcome(FrameReader from, WelcomeDecoder welcome) {
+        if (from != reader) {
+            return;
+        }
+        if (welcome.protocolVersion() < Protocol.MIN_VERSION || welcome.protocolVersion() > Protocol.VERSION) {
+            from.end(new ErrorCodeAndText(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known="
+                            + Protocol.MIN_VERSION + "-" + Protocol.VERSION));
+            return;
+        }
+        dialer.onSucceeded();
+        protocolVersion = welcome.protocolVersion();
+        checksSends = welcome.checksSends() == 1;
+        dialer.share(from.link());
+        boolean isSameRun = welcome.brokerRunId() == brokerRunId;
+        brokerRunId = welcome.brokerRunId();
+        from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
+        if (protocolVersion >= Protocol.FRAGMENT_VERSION) {
+            from.link().enableFragments(new FrameSessions(routingTable::sessionOf));
+        }
+        writer.attach(from.link(), protocolVersion, welcome.acceptsCompression() == 1);
+        heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
+        if (state == ConnectionState.GREETING) {
+            moveTo(ConnectionState.LIVE);
+            waiting.complete(null);
+        } else {
+            reconnects.onWelcomed();
+            resuming.clear();
+            resuming.addAll(routingTable.sessions());
+            temporaryNames.reopen(writer);
+            routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
+            checkResumed();
+        }
+    }
+
+    @Override
+    public void onTransferProgress(int number) {
+        extendTransferDeadline();
+        ClientSession session = routingTable.session(number);
+        if (session != null) {
+            session.events().onTransferProgress();
+        } else if (number == FrameSessions.CONNECTION) {
+            routingTable.sessions().forEach(each -> each.events().onTransferProgress());
+        }
+    }
+
+    /** Completes the resume once all sessions have resumed. */
+    void checkResumed() {
+        if (state != ConnectionState.LOST || reader == null || !reader.isWelcomed()) {
+            return;
+        }
+        while (!resuming.isEmpty()
+                && (isClosed(resuming.peek()) || resuming.peek().events().isResumed())) {
+            resuming.poll();
+        }
+        if (resuming.isEmpty()) {
+            writer.write(ConnectionFrameEncoder.resumeComplete());
+            moveTo(ConnectionState.LIVE);
+            LOG.info(
+                    "connection resumed: broker={} lostForMs={}",
+                    reader.link().remoteAddress(),
+                    reconnects.lostForMs());
+            reconnects.onLive();
+        }
+    }
+
+    private boolean isClosed(ClientSession session) {
+        return routingTable.session(session.number()) != session;
+    }
+
+    /** Registers a session, which is opened now or on the next resume. */
+    void add(int number, ClientSession session) {
+        routingTable.add(number, session);
+        if (failure != null) {
+            session.events().onFailure(failure);
+        } else if (state == ConnectionState.CLOSED) {
+            session.events().onFailure(new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
+        } else if (reader != null && reader.isWelcomed()) {
+            session.events().onLink(true);
+        }
+    }
+
+    @Override
+    public void onEnded(FrameReader from, ErrorCodeAndText reason) {
+        dialer.onEnded(from.link());
+        if (state == ConnectionState.CLOSED) {
+            closed.complete(null);
+            return;
+        } else if (from != reader) {
+            return;
+        }
+        if (!isFinal(reason)) {
+            // A stopping broker disconnects its clients one by one, so the reconnect must not reuse this socket.
+            from.link().stopSharing();
+        }
+        boolean wasWelcomed = reader.isWelcomed();
+        reader = null;
+        heartbeats.stop();
+        writer.detach();
+        if (wasWelcomed && reason.code() == ErrorCode.DAMAGED_IN_TRANSIT && !resends.mayRetry(reason.text())) {
+            fail(new ErrorCodeAndText(
+                    reason.code(), reason.text() + " attempts=" + DamagedMessageResendLimit.MAX_ATTEMPTS));
+            return;
+        }
+        switch (state) {
+            case IDLE -> moveTo(ConnectionState.NEW);
+            case DIALING, GREETING -> onHandshakeFailed(reason);
+            case LIVE -> onLost(reason);
+            case LOST -> onLostAgain(wasWelcomed, reason);
+            default -> {
+                // This side closed the link.
+            }
+        }
+    }
+
+    private static boolean isFinal(ErrorCodeAndText reason) {
+        return ConnectionEnding.of(reason.code()) != ConnectionEnding.RESUMABLE;
+    }
+
+    private void onHandshakeFailed(ErrorCodeAndText reason) {
+        if (isFinal(reason)) {
+            dialer.stop();
+            moveTo(ConnectionState.NEW);
+            boolean isOfLogin = reason.code() == ErrorCode.AUTHENTICATION_FAILED;
+            fail(
+                    waiting,
+                    isOfLogin
+                            ? new ErrorCodeAndText(reason.code(), reason.text() + "; check the credentials")
+                            : reason);
+        } else {
+            if (state == ConnectionState.GREETING) {
+                moveTo(ConnectionState.DIALING);
+            }
+            dialer.fail(reason);
+        }
+    }
+
+    private void onLost(ErrorCodeAndText reason) {
+        if (isFinal(reason)) {
+            fail(reason);
+        } else {
+            moveTo(ConnectionState.LOST);
+            LOG.warn("connection lost: code={} reason={}", reason.code().label(), reason.text());
+            routingTable.sessions().forEach(session -> session.events().onLinkLost());
+            reconnects.onLost(reason.text());
+        }
+    }
+
+    private void onLostAgain(boolean wasWelcomed, ErrorCodeAndText reason) {
+        if (isFinal(reason)) {
+            fail(reason);
+        } else if (wasWelcomed) {
+            routingTable.sessions().forEach(session -> session.events().onLinkLost());
+            reconnects.onLost(reason.text());
+        } else {
+            dialer.fail(reason);
+        }
+    }
+
+    private void onRoundFailed(ErrorCodeAndText reason) {
+        dropUnwelcomed();
+        if (state == ConnectionState.LOST) {
+            reconnects.onRoundFailed(reason.text());
+        } else if (dialer.isWorthRetrying() && loop.nowNs() - firstDeadlineNs < 0) {
+            // A cluster may be in the middle of a leader election.
+            if (state == ConnectionState.GREETING) {
+                moveTo(ConnectionState.DIALING);
+            }
+            dialer.startRoundAfter(initialBackoff.nextDelayMs());
+        } else {
+            moveTo(ConnectionState.NEW);
+            // A rejection names its own remedy.
+            boolean needsAdvice = reason.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
+            String advice = needsAdvice ? "; is it running? If so, " + FrameReader.PORT_ADVICE : "";
+            fail(
+                    waiting,
+                    new ErrorCodeAndText(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
+        }
+    }
+
+    /** Closes a link whose handshake did not complete in time. */
+    private void dropUnwelcomed() {
+        if (reader != null) {
+            FrameReader dropped = reader;
+            reader = null;
+            dropped.close();
+        }
+    }
+
+    private void onResumeTimeout(String reason) {
+        fail(new ErrorCodeAndText(
+                ErrorCode.CONNECT_FAILED,
+                "connection could not be resumed in time: lostForMs=" + reconnects.lostForMs() + " tried=" + reason));
+    }
+
+    private void fail(ErrorCodeAndText reason) {
+        failure = reason;
+        moveTo(ConnectionState.FAILED);
+        LOG.warn(
+                "connection failed permanently: code={} reason={}",
+                reason.code().label(),
+                reason.text());
+        reconnects.stop();
+        endReader();
+        routingTable.sessions().forEach(session -> session.fail(reason));
+        onFailure.accept(reason);
+    }
+
+    private static void fail(CompletableFuture<Void> outcome, ErrorCodeAndText reason) {
+        outcome.completeExceptionally(JmsExceptionFactory.of(reason.code(), reason.text()));
+    }
+
+    /**
+     * Sends the disconnect and closes the link.
+     *
+     * @param whenClosed runs once the last link is closed, or after a timeout
+     */
+    void close(Runnable whenClosed) {
+        moveTo(ConnectionState.CLOSED);
+        closed.thenRun(whenClosed);
+        reconnects.stop();
+        ErrorCodeAndText reason = new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
+        routingTable.sessions().forEach(session -> session.fail(reason));
+        fail(waiting, reason);
+        if (reader == null) {
+            closed.complete(null);
+        } else {
+            if (reader.link().isInterleaving()) {
+                // The large frame may still wait for its first acknowledgement.
+                extendTransferDeadline();
+            }
+            // A broker that does not read must not block the close.
+            Future<?> timer = loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            closed.thenRun(() -> timer.cancel(false));
+            endReader();
+        }
+    }
+
+    private void extendTransferDeadline() {
+        transferDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
+    }
+
+    private void onCloseTimeout() {
+        if (!closed.isDone() && loop.nowNs() - transferDeadlineNs < 0) {
+            loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } else if (!closed.isDone()) {
+            WaitTimeouts.warn("connectionClose", CLOSE_TIMEOUT_MS);
+            closed.complete(null);
+        }
+    }
+
+    private void endReader() {
+        heartbeats.stop();
+        if (reader != null) {
+            FrameReader ended = reader;
+            reader = null;
+            if (ended.isWelcomed()) {
+                ended.writeNow(ConnectionFrameEncoder.disconnect(null, ""));
+            }
+            ended.close();
+        }
+        writer.detach();
+    }
+}

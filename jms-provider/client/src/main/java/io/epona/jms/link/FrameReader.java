@@ -1,0 +1,222 @@
+package io.epona.jms.link;
+
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.protocol.ConnectionEnding;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
+import io.epona.protocol.wire.AuthenticatedDecoder;
+import io.epona.protocol.wire.ChallengeDecoder;
+import io.epona.protocol.wire.DisconnectDecoder;
+import io.epona.protocol.wire.HeartbeatDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.WelcomeDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Reads the frames of one link: handles the handshake, and passes later frames to the {@link InboundFrameRouter}. Event loop only.
+ */
+final class FrameReader implements FrameListener {
+    /** Receives the link's lifecycle events. */
+    interface Owner {
+        void onWelcome(FrameReader reader, WelcomeDecoder welcome);
+
+        /** See {@link FrameListener#onTransferProgress}. */
+        void onTransferProgress(int session);
+
+        /** Called once, after all other events. */
+        void onEnded(FrameReader reader, ErrorCodeAndText reason);
+    }
+
+    /** The reason reported for a closed link if neither side gave one. */
+    static final ErrorCodeAndText LOST =
+            new ErrorCodeAndText(ErrorCode.CONNECT_FAILED, "connection closed by the network");
+
+    /** The remedy for a wrong address. */
+    static final String PORT_ADVICE =
+            "check the URI's host and port (the default port is " + Protocol.DEFAULT_PORT + ")";
+
+    private final FrameLink link;
+    private final Owner owner;
+    private final InboundFrameRouter router;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    /** Null for a connection without a user. */
+    private ScramHandshake handshake;
+
+    /** Whether a frame of Epona's schema has arrived. */
+    private boolean hasReceivedEponaFrame;
+
+    private boolean isWelcomed;
+    /** The negotiated protocol version; 0 before the welcome. */
+    private int brokerVersion;
+
+    private boolean isEnded;
+    /** Whether a message was damaged. Later frames are dropped, since they would overtake its resend. */
+    private boolean isDamaged;
+
+    private ErrorCodeAndText reason = LOST;
+
+    FrameReader(FrameLink link, Owner owner, InboundFrameRouter router) {
+        this.link = link;
+        this.owner = owner;
+        this.router = router;
+    }
+
+    FrameLink link() {
+        return link;
+    }
+
+    boolean isWelcomed() {
+        return isWelcomed;
+    }
+
+    /** Starts authentication; must be called before anything else. */
+    void authenticate(ScramHandshake begun) {
+        handshake = begun;
+        writeNow(begun.begin());
+    }
+
+    /** Writes a frame directly, bypassing the connection's writer, which is attached only after the handshake. */
+    void writeNow(OutgoingFrame frame) {
+        OutgoingFrameBuffer frames = new OutgoingFrameBuffer();
+        MutableDirectBuffer buffer = frames.begin(frame.maxLength());
+        frames.end(frame.encoding().encode(buffer, frames.offset(), new MessageHeaderEncoder()));
+        frames.writeTo(link);
+    }
+
+    /** Closes the link; the owner is notified. */
+    void close() {
+        link.close();
+    }
+
+    /** Closes the link, and sends the reason to a broker that will not take it for a graceful close. */
+    void end(ErrorCodeAndText failure) {
+        reason = failure;
+        if (brokerVersion >= Protocol.RESUMABLE_DISCONNECT_VERSION
+                || failure.code() == ErrorCode.DAMAGED_IN_TRANSIT
+                || ConnectionEnding.of(failure.code()) != ConnectionEnding.RESUMABLE) {
+            writeNow(ConnectionFrameEncoder.disconnect(failure.code(), failure.text()));
+        }
+        close();
+    }
+
+    @Override
+    public void onFrame(DirectBuffer buffer, int offset, int length) {
+        if (isDamaged) {
+            return;
+        }
+        header.wrap(buffer, offset);
+        try {
+            if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
+                onMalformed(ErrorCode.MALFORMED_FRAME, "schema is not Epona's: schema=" + header.schemaId());
+            } else {
+                hasReceivedEponaFrame = true;
+                dispatch(buffer, offset, length);
+            }
+        } catch (DamagedMessageException e) {
+            isDamaged = true;
+            end(new ErrorCodeAndText(ErrorCode.DAMAGED_IN_TRANSIT, e.getMessage()));
+        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+            onMalformed(
+                    ErrorCode.MALFORMED_FRAME,
+                    "truncated frame: template=" + header.templateId() + " length=" + length);
+        }
+    }
+
+    private void dispatch(DirectBuffer buffer, int offset, int length) {
+        switch (header.templateId()) {
+            case WelcomeDecoder.TEMPLATE_ID -> {
+                isWelcomed = true;
+                WelcomeDecoder welcome = new WelcomeDecoder().wrapAndApplyHeader(buffer, offset, header);
+                brokerVersion = welcome.protocolVersion();
+                owner.onWelcome(this, welcome);
+            }
+            case DisconnectDecoder.TEMPLATE_ID ->
+                onDisconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case HeartbeatDecoder.TEMPLATE_ID -> {
+                // A heartbeat has no content.
+            }
+            default -> {
+                if (handshake == null || isWelcomed || !dispatchProof(buffer, offset)) {
+                    dispatchWelcomed(buffer, offset, length);
+                }
+            }
+        }
+    }
+
+    private boolean dispatchProof(DirectBuffer buffer, int offset) {
+        switch (header.templateId()) {
+            case ChallengeDecoder.TEMPLATE_ID ->
+                handshake.onChallenge(
+                        this,
+                        new ChallengeDecoder()
+                                .wrapAndApplyHeader(buffer, offset, header)
+                                .serverFirst());
+            case AuthenticatedDecoder.TEMPLATE_ID ->
+                handshake.onAuthenticated(
+                        this,
+                        new AuthenticatedDecoder()
+                                .wrapAndApplyHeader(buffer, offset, header)
+                                .serverFinal());
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void dispatchWelcomed(DirectBuffer buffer, int offset, int length) {
+        if (!isWelcomed || !router.route(header, buffer, offset, length)) {
+            onMalformed(
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "unexpected frame: template=" + header.templateId() + " welcomed=" + isWelcomed);
+        }
+    }
+
+    private void onDisconnect(DisconnectDecoder disconnect) {
+        int code = disconnect.code();
+        ErrorCode known = code == 0 ? ErrorCode.BROKER_CLOSING : ErrorCode.of(code);
+        reason = new ErrorCodeAndText(known, "broker closed the connection: reason=" + disconnect.reason());
+        close();
+    }
+
+    @Override
+    public void onMalformed(ErrorCode code, String text) {
+        String detail = text + " broker=" + link.remoteAddress();
+        if (code == ErrorCode.MALFORMED_FRAME && !hasReceivedEponaFrame) {
+            end(new ErrorCodeAndText(
+                    ErrorCode.NOT_EPONA, "peer is not an Epona broker; " + PORT_ADVICE + ": " + detail));
+        } else {
+            end(new ErrorCodeAndText(code, detail));
+        }
+    }
+
+    @Override
+    public void onFramesEnd() {
+        router.endFrames();
+    }
+
+    @Override
+    public void onTransferProgress(int session) {
+        owner.onTransferProgress(session);
+    }
+
+    @Override
+    public void onWritabilityChanged() {
+        // What a client writes is bounded by the broker's credit.
+    }
+
+    @Override
+    public void onClosed() {
+        if (!isEnded) {
+            isEnded = true;
+            router.endFrames();
+            owner.onEnded(this, reason);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.epona.jms.link;
+
+import io.epona.jms.receive.SessionRequestEncoder;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.wire.SessionOpenedDecoder;
+
+/** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
+final class SessionEventHandler {
+    /** One part in this many of the request timeout is reserved for the response. */
+    private static final int ANSWER_PART = 8;
+
+    private final SessionLock lock;
+    private final int openRequest;
+    private final OutgoingFrame openFrame;
+    private final SendFlowControlWindow sends;
+    private final RequestsAwaitingResponse requests;
+    private final SessionOpener opener;
+
+    SessionEventHandler(
+            int sessionNumber,
+            EponaUri uri,
+            SessionLock lock,
+            int openRequest,
+            long producerId,
+            SendFlowControlWindow sends,
+            RequestsAwaitingResponse requests,
+            SessionOpener opener) {
+        this.lock = lock;
+        this.openRequest = openRequest;
+        this.openFrame =
+                SessionRequestEncoder.openSession(openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri));
+        this.sends = sends;
+        this.requests = requests;
+        this.opener = opener;
+    }
+
+    /** How long the broker may hold a send under backpressure: it must respond before the client times out. */
+    private static int brokerSendTimeoutMs(EponaUri uri) {
+        int sendMs = uri.option(UriOption.SEND_TIMEOUT_MS);
+        int requestMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
+        int answeredMs = Math.max(1, requestMs - requestMs / ANSWER_PART);
+        if (requestMs == 0) {
+            return sendMs;
+        }
+        return sendMs == 0 ? answeredMs : Math.min(sendMs, answeredMs);
+    }
+
+    /** Opens the session on a new link. */
+    void onLink(boolean isSameRun) {
+        locked(() -> opener.reopen(openFrame, isSameRun));
+    }
+
+    /** See {@link SessionLock#onTransferProgress}. */
+    void onTransferProgress() {
+        lock.onTransferProgress();
+    }
+
+    void onLinkLost() {
+        locked(opener::onLost);
+    }
+
+    /** The connection has failed permanently or is closed. */
+    void onFailure(ErrorCodeAndText failure) {
+        locked(() -> lock.fail(failure));
+    }
+
+    /**
+     * Whether the session has resent everything that was pending on the lost link, so that the resume need not wait for
+     * it.
+     */
+    boolean isResumed() {
+        lock.lock();
+        try {
+            return lock.isLinked() || lock.hasFailed();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void onOpened(SessionOpenedDecoder opened) {
+        locked(() -> {
+            sends.onOpened(opened, requests.isCloseSent());
+            requests.complete(openRequest, null);
+            opener.onSessionAnswered();
+            signal();
+        });
+    }
+
+    void onResponse(int request, ErrorCodeAndText rejection) {
+        locked(() -> {
+            requests.complete(request, rejection);
+            if (request == openRequest && rejection != null) {
+                lock.fail(rejection);
+            }
+        });
+    }
+
+    void onSendConfirmed(long sequence) {
+        locked(() -> {
+            sends.log().confirmTo(sequence);
+            signal();
+        });
+    }
+
+    void onSendRejected(long sequence, ErrorCodeAndText reason) {
+        locked(() -> {
+            sends.reject(sequence, reason);
+            signal();
+        });
+    }
+
+    void onCredit(long bytes) {
+        locked(() -> {
+            sends.addCredit(bytes);
+            opener.replay();
+            signal();
+        });
+    }
+
+    /** An outcome may be awaited by a blocked call or, for completion listeners, by the session's listener thread. */
+    private void signal() {
+        lock.signalResponse();
+        lock.signalArrival();
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.epona.jms.link;
+
+import io.epona.jms.receive.AcknowledgementBatcher;
+import io.epona.jms.receive.ConsumerOpener;
+import io.epona.jms.receive.DeliveryLostInOutage;
+import io.epona.jms.send.LocalTransactionState;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
+import io.epona.jms.session.SessionPhase;
+import io.epona.jms.xa.UnpreparedXaWork;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Opens or reopens a session on a link: reports its unacknowledged deliveries, learns which sends the broker has, and
+ * resends the rest. Guarded by the session lock.
+ */
+final class SessionOpener {
+    private final FrameWriter writer;
+    private final SessionLock lock;
+    private final SendFlowControlWindow sends;
+    private final ConsumerOpener consumers;
+    private final AcknowledgementBatcher acknowledgements;
+    private final RequestsAwaitingResponse requests;
+    private final LocalTransactionState transaction;
+    private final UnpreparedXaWork unprepared;
+    private boolean isSessionAnswered;
+
+    SessionOpener(
+            FrameWriter writer,
+            SessionLock lock,
+            SendFlowControlWindow sends,
+            ConsumerOpener consumers,
+            AcknowledgementBatcher acknowledgements,
+            RequestsAwaitingResponse requests,
+            LocalTransactionState transaction,
+            UnpreparedXaWork unprepared) {
+        this.writer = writer;
+        this.lock = lock;
+        this.sends = sends;
+        this.consumers = consumers;
+        this.acknowledgements = acknowledgements;
+        this.requests = requests;
+        this.transaction = transaction;
+        this.unprepared = unprepared;
+        consumers.onEachAnswer(this::proceed);
+    }
+
+    void onLost() {
+        lock.moveTo(SessionPhase.UNLINKED);
+        sends.onLost();
+        consumers.onLost();
+        unprepared.onLost();
+        lock.setReachable(false);
+    }
+
+    /**
+     * Writes the frames that open the session and its consumers.
+     *
+     * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
+     */
+    void reopen(OutgoingFrame openSession, boolean isSameRun) {
+        lock.moveTo(SessionPhase.OPENING);
+        isSessionAnswered = false;
+        lock.setReachable(true);
+        if (!isSameRun) {
+            sends.onBrokerRestarted();
+        }
+        writer.write(openSession);
+        consumers.reopen(isSameRun);
+        acknowledgements.reopen();
+    }
+
+    /** Called after the broker's outcomes have been applied to the send log and the credit has been set. */
+    void onSessionAnswered() {
+        isSessionAnswered = true;
+        proceed();
+    }
+
+    private void proceed() {
+        if (lock.phase() == SessionPhase.OPENING && isSessionAnswered && consumers.isAnswered()) {
+            // A commit is resent only once it is known that the session still owns all the deliveries in it.
+            List<DeliveryLostInOutage> refused = new ArrayList<>(consumers.takeLostDeliveries());
+            refused.removeIf(unprepared::onRefused);
+            transaction.onRefused(refused);
+            transaction.onResumed();
+            // A broker that has closed the session has forgotten its sequences, and would store a resend as a new
+            // message.
+            if (!requests.isCloseSent()) {
+                sends.prepareReplay();
+            }
+            unprepared.prepareReplay();
+            lock.moveTo(SessionPhase.REPLAYING);
+            replay();
+        }
+    }
+
+    /** Continues the replay from where the credit ran out. */
+    void replay() {
+        if (lock.phase() == SessionPhase.REPLAYING && sends.replay() && unprepared.replay()) {
+            lock.moveTo(SessionPhase.LINKED);
+            requests.replay();
+            lock.signalResponse();
+            lock.signalArrival();
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.epona.jms.link;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.receive.SessionTransport;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.SessionLock;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.UnpreparedXaWork;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import jakarta.jms.JMSException;
+
+/**
+ * The send path of a session: waits for credit, then sends the message in an XA branch, in the local transaction, or on
+ * its own. Any thread; blocking methods take the session lock and wait through a reconnect.
+ */
+public final class SessionSender {
+    private final EponaUri uri;
+    private final FrameWriter writer;
+    private final SessionLock lock;
+    private final SessionXaBranches.Owner session;
+    private final SessionTransport transport;
+    private final SendFlowControlWindow sends;
+    private final SessionXaBranches branches;
+    private final SessionTransactionControl transactions;
+    private final UnpreparedXaWork branchWork;
+    private final boolean isTransacted;
+    private final boolean isCompressing;
+    private final int timeoutMs;
+
+    SessionSender(
+            EponaUri uri,
+            FrameWriter writer,
+            SessionLock lock,
+            SessionXaBranches.Owner session,
+            SessionTransport transport,
+            SendFlowControlWindow sends,
+            SessionXaBranches branches,
+            SessionTransactionControl transactions) {
+        this.uri = uri;
+        this.writer = writer;
+        this.lock = lock;
+        this.session = session;
+        this.transport = transport;
+        this.sends = sends;
+        this.branches = branches;
+        this.transactions = transactions;
+        this.branchWork = branches.work();
+        this.isTransacted = transactions.isTransacted();
+        this.isCompressing = uri.isCompressing();
+        this.timeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
+    }
+
+    /** See {@link UriOption#COMPLETION_BACKLOG_BYTES}. */
+    public int completionBacklogLimit() {
+        return uri.option(UriOption.COMPLETION_BACKLOG_BYTES);
+    }
+
+    /** How long a send may block under backpressure; 0 for no limit. */
+    public int timeoutMs() {
+        return timeoutMs;
+    }
+
+    /** Whether the URI asks for compression and the broker accepts it. */
+    public boolean isCompressing() {
+        return isCompressing && writer.acceptsCompression();
+    }
+
+    /**
+     * Sends an encoded message. Blocks while there is no credit and, unless a completion listener receives the outcome,
+     * while disconnected.
+     *
+     * @param isAwaited whether the caller waits for the outcome next, if there is one
+     * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
+     */
+    public long send(EncodedMessageSlice message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
+            throws JMSException {
+        lock.lock();
+        try {
+            session.checkNotEnded();
+            if (isTransacted) {
+                transactions.checkLastCommit();
+            }
+            if (!sends.hasRoom()) {
+                sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
+            }
+            // Check again after the wait: the broker drops a connection that sends on a closed session.
+            session.checkNotEnded();
+            branches.checkBranchNotEnded();
+            if (branchWork.isActive()) {
+                branchWork.send(message);
+                return 0;
+            } else if (isTransacted) {
+                // A rollback-only transaction need not send anything; its commit reports the failure.
+                if (!transactions.isRollbackOnly()) {
+                    sends.sendTransacted(message);
+                }
+                return 0;
+            } else if (isPersistent
+                    || !lock.isLinked()
+                    || sends.needsConfirmation(destination, transport.checksSends())) {
+                return sends.sendConfirmed(message, isAwaited);
+            }
+            sends.sendUnconfirmed(message);
+            return 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Blocks until the broker has confirmed the send with this sequence; throws if it was rejected. */
+    public void awaitSent(long sequence, String destination) throws JMSException {
+        lock.lock();
+        try {
+            ErrorCodeAndText refusal = sends.awaitOutcome(sequence, "send destination=" + destination);
+            if (refusal != null) {
+                throw refusal.toException();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the outcome of this sequence is known. Lock held. */
+    public boolean isSettled(long sequence) {
+        assert lock.isHeld();
+        return sends.log().isSettled(sequence);
+    }
+
+    /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
+    public JMSException takeRejection(long sequence) {
+        assert lock.isHeld();
+        ErrorCodeAndText rejection = sends.log().takeRejection(sequence);
+        return rejection == null ? null : rejection.toException();
+    }
+}

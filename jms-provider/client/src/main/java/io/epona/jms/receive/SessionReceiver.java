@@ -1,0 +1,366 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.WaitTimeouts;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The receive path of a session: buffers deliveries from the broker, passes them to the application, replenishes credit
+ * and acknowledges. Any thread; each method says whether it takes the session lock or expects it held.
+ */
+public final class SessionReceiver implements ConsumerFrameHandler {
+    /** The batch size of DUPS_OK acknowledgements. */
+    private static final int LAZY_BATCH_COUNT = 64;
+    /** Above this many unconfirmed acknowledgements no credit is granted, since a resume must list them all. */
+    private static final int UNCONFIRMED_LIMIT = Protocol.MAX_IN_FLIGHT / 2;
+
+    private final int sessionNumber;
+    private final EponaUri uri;
+    private final FrameWriter writer;
+    private final SessionLock lock;
+    private final SessionTransport transport;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final ConsumerOpener opener;
+    private final AcknowledgementBatcher acknowledgements;
+    private final RequestsAwaitingResponse requests;
+    private final MessageGroupRefetcher refetch;
+    private final ConsumerLifecycle lifecycle;
+    private final ConsumerRollbackHandler rollbackHandler;
+    private int lazyCount;
+
+    public SessionReceiver(
+            int sessionNumber,
+            EponaUri uri,
+            FrameWriter writer,
+            SessionLock lock,
+            SessionTransport transport,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            ConsumerOpener opener,
+            AcknowledgementBatcher acknowledgements,
+            RequestsAwaitingResponse requests) {
+        this.sessionNumber = sessionNumber;
+        this.uri = uri;
+        this.writer = writer;
+        this.lock = lock;
+        this.transport = transport;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.opener = opener;
+        this.acknowledgements = acknowledgements;
+        this.requests = requests;
+        this.refetch = new MessageGroupRefetcher(lock, consumers, flow, requests);
+        this.lifecycle =
+                new ConsumerLifecycle(uri, lock, transport, this, consumers, opener, acknowledgements, requests);
+        this.rollbackHandler =
+                new ConsumerRollbackHandler(sessionNumber, lock, consumers, flow, acknowledgements, lifecycle);
+    }
+
+    public ConsumerLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    public ConsumerRollbackHandler rollbackHandler() {
+        return rollbackHandler;
+    }
+
+    @Override
+    public int session() {
+        return sessionNumber;
+    }
+
+    /** Starts or stops delivery to the application. Takes the lock. */
+    public void setStarted(boolean isStarted) {
+        lock.lock();
+        try {
+            flow.setStarted(isStarted);
+            if (isStarted) {
+                wakeConsumers();
+            }
+            lock.signalArrival();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
+    public void wakeConsumers() {
+        assert lock.isHeld();
+        consumers.all().forEach(ClientConsumer::arrived);
+        lock.signalArrival();
+    }
+
+    /** Whether delivery to the application is started. Lock held. */
+    public boolean isStarted() {
+        assert lock.isHeld();
+        return flow.isStarted();
+    }
+
+    /**
+     * Takes the next delivery for the application; null if there is none now. Lock held.
+     *
+     * @param mayFetch false if the caller will not wait for a message that is fetched on demand
+     * @throws JMSException if the connection or this consumer has failed permanently
+     */
+    public InboundDelivery next(ClientConsumer consumer, boolean mayFetch) throws JMSException {
+        assert lock.isHeld();
+        lock.checkAlive();
+        if (consumer.failure() != null) {
+            throw consumer.failure().toException();
+        }
+        refetch.beginIfFenced(consumer);
+        InboundDelivery delivery = null;
+        if (flow.mayDeliver(consumer)) {
+            delivery = consumer.deliveries().deliverNext();
+            if (delivery != null) {
+                consumer.prefetch().use(delivery);
+                replenish(consumer);
+                return delivery;
+            }
+            consumer.prefetch().onEmpty();
+            if (mayFetch) {
+                consumer.prefetch().requestOne(consumer.number(), writer);
+            }
+            consumer.prefetch().reportStarved(consumer, writer);
+        }
+        endBatch();
+        return delivery;
+    }
+
+    /**
+     * Before a receive returns null, polls the broker for messages that may not have arrived yet. Call {@link #next}
+     * afterwards. Blocks for a round trip, as long as the broker is connected and responsive. Lock held.
+     *
+     * @param hasNotWaited whether the receive had no timeout to wait for, as in {@code receiveNoWait}
+     */
+    public void pollBroker(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
+        assert lock.isHeld();
+        if (refetch.await() && flow.mayDeliver(consumer)) {
+            consumer.prefetch().requestOne(consumer.number(), writer);
+        }
+        if (!hasNotWaited && !consumer.prefetch().isNone()
+                || !flow.mayDeliver(consumer)
+                || !lock.isLinked()
+                || transport.protocolVersion() < Protocol.HOLD_VERSION) {
+            return;
+        }
+        consumer.prefetch().reportStarved(consumer, writer);
+        boolean endsCredit = consumer.prefetch().isNone();
+        RequestsAwaitingResponse.Request request =
+                requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
+                    if (endsCredit) {
+                        consumer.prefetch().onEnded();
+                        // If the response is late, another receive may be waiting, and needs new credit.
+                        lock.signalArrival();
+                    }
+                });
+        CloseDeadline deadline = transport.closeDeadline();
+        if (lock.awaitAnswer(() -> request.isComplete() || !lock.isLinked() || lock.isFailedOrClosed(), deadline)) {
+            return;
+        } else if (deadline.hasRequestTimedOut()) {
+            // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
+            throw JmsExceptionFactory.of(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "no response in time: poll for messages waitedMs=" + deadline.elapsedMs());
+        }
+        WaitTimeouts.warn("lookForMessages", deadline.elapsedMs());
+    }
+
+    /** Removes deliveries that have moved to another session. Lock held. */
+    void moveAway(ClientConsumer source, List<InboundDelivery> moved) {
+        assert lock.isHeld();
+        source.deliveries().moveAway(moved);
+        moved.forEach(source.prefetch()::use);
+        if (!source.isClosing()) {
+            replenish(source);
+        }
+    }
+
+    /** Adopts deliveries from another session; does nothing if this one was closed meanwhile. Takes the lock. */
+    void adoptLoad(ServerSessionTransferRequest serverSessionTransferRequest, Consumer<ClientConsumer> onLoaded) {
+        lock.lock();
+        try {
+            if (!transport.isOpen(session())) {
+                return;
+            }
+            ClientConsumer loaded = ClientConsumer.loaded(
+                    serverSessionTransferRequest.consumer(),
+                    this,
+                    serverSessionTransferRequest.source().spec(),
+                    new PrefetchCredit(uri),
+                    consumers.waiting(),
+                    serverSessionTransferRequest.chosen());
+            consumers.add(loaded);
+            transport.add(loaded);
+            onLoaded.accept(loaded);
+            lock.signalArrival();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether any loaded message has yet to be delivered to the application. Lock held. */
+    public boolean hasLoaded() {
+        assert lock.isHeld();
+        return consumers.all().stream().anyMatch(each -> each.isLoaded() && hasLoaded(each));
+    }
+
+    /** Whether this load has messages yet to be delivered to the application. Lock held. */
+    public boolean hasLoaded(ClientConsumer loaded) {
+        assert lock.isHeld();
+        return loaded.deliveries().hasPrefetched();
+    }
+
+    /**
+     * Takes the next loaded delivery; null if it cannot be delivered yet. Lock held.
+     *
+     * @throws JMSException if the connection has failed permanently
+     */
+    public InboundDelivery nextLoaded(ClientConsumer loaded) throws JMSException {
+        assert lock.isHeld();
+        lock.checkAlive();
+        return flow.mayDeliverLoaded(loaded) ? loaded.deliveries().deliverNext() : null;
+    }
+
+    /** Flushes the batched DUPS_OK acknowledgements, since no more may follow for a while. Lock held. */
+    public void endBatch() {
+        assert lock.isHeld();
+        if (lazyCount > 0) {
+            schedule();
+        }
+    }
+
+    /** Whether the consumer has failed permanently although its connection has not. Lock held. */
+    public boolean hasFailed(ClientConsumer consumer) {
+        assert lock.isHeld();
+        return consumer.failure() != null;
+    }
+
+    private void replenish(ClientConsumer consumer) {
+        if (consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT) {
+            consumer.prefetch().replenish(consumer.number(), writer);
+        }
+    }
+
+    /**
+     * Reports to the broker that the delivery just taken has expired and is withheld from the application. The broker
+     * treats it like any expired message. Lock held.
+     */
+    public void expire(ClientConsumer consumer, InboundDelivery delivery) {
+        assert lock.isHeld();
+        consumer.deliveries().expire(delivery);
+        writer.expired(consumer.number(), delivery.id());
+    }
+
+    /** Acknowledges a delivery without waiting; does nothing if it was requeued. Lock held. */
+    public void acknowledge(ClientConsumer consumer, InboundDelivery delivery) {
+        assert lock.isHeld();
+        consumers.acknowledge(consumer, delivery.id());
+        schedule();
+    }
+
+    /** Like {@link #acknowledge}, but in batches. Lock held. */
+    public void acknowledgeLazily(ClientConsumer consumer, InboundDelivery delivery) {
+        assert lock.isHeld();
+        consumers.acknowledge(consumer, delivery.id());
+        if (++lazyCount >= LAZY_BATCH_COUNT) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        lazyCount = 0;
+        acknowledgements.schedule();
+    }
+
+    /** Acknowledges only this delivery, without waiting; does nothing if it was requeued. Lock held. */
+    public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) {
+        assert lock.isHeld();
+        if (consumer.deliveries().acknowledgeAlone(delivery.id())) {
+            acknowledgements.writeOnly(consumer, delivery.id());
+        }
+    }
+
+    // Called by the event loop; these methods take the lock
+
+    @Override
+    public void onDeliveries(InboundDeliveryBatch batch, int from, int to) {
+        lock.lock();
+        try {
+            for (int i = from; i < to; i++) {
+                onDelivery(batch.consumer(i), batch.delivery(i));
+            }
+            lock.signalArrival();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void onDelivery(ClientConsumer consumer, InboundDelivery delivery) {
+        if (flow.isRecovering() || consumer.isClosing() || !consumer.isOpenOnLink()) {
+            consumer.deliveries().skip(delivery);
+            return;
+        }
+        if (transport.protocolVersion() < Protocol.HOLD_VERSION) {
+            delivery.ignorePriority();
+        }
+        consumer.deliveries().add(delivery);
+        if (delivery.isInGroup()) {
+            consumer.prefetch().expectGroups();
+        }
+        consumer.arrived();
+    }
+
+    @Override
+    public void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded) {
+        lock.lock();
+        try {
+            opener.onRefused(consumer, refused);
+            if (hasHoldEnded) {
+                // Another consumer may have seen the prefetched messages, so they must be redelivered and flagged.
+                consumers.returnPrefetched(consumer);
+                opener.onHoldEnded(consumer);
+            }
+            requests.complete(request, null);
+            lifecycle.forgetSettled();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void onHeldRefused(ClientConsumer consumer, Set<Long> refused) {
+        lock.lock();
+        try {
+            opener.onRefused(consumer, refused);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public void onAcknowledgeConfirmed(long sequence) {
+        lock.lock();
+        try {
+            acknowledgements.confirmTo(sequence, this::onConfirmed);
+            lock.signalResponse();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void onConfirmed(ClientConsumer consumer) {
+        replenish(consumer);
+        lifecycle.forgetIfSettled(consumer);
+    }
+}

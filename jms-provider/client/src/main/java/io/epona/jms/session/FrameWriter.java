@@ -1,0 +1,327 @@
+package io.epona.jms.session;
+
+import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
+import io.epona.protocol.wire.ConsumerCreditEncoder;
+import io.epona.protocol.wire.ExpiredEncoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import java.util.ArrayDeque;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Batches the outgoing frames of a connection. Any thread encodes frames into a buffer; the first frame after a flush
+ * schedules the next flush on the event loop, so everything buffered meanwhile takes one write. Frames are dropped
+ * while there is no link: callers keep what must be resent.
+ *
+ * <p>Its lock is the innermost: a caller may hold a session lock, never the other way round.
+ */
+public final class FrameWriter {
+
+    /**
+     * The most transacted bytes to buffer. Well below a broker's minimum credit, which is replenished only for bytes
+     * received.
+     */
+    private static final int GATHERED_LENGTH = 16 * 1024;
+
+    private static final long QUIET_NS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    private static final int EXPIRED_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + ExpiredEncoder.BLOCK_LENGTH;
+    private static final int CREDIT_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + ConsumerCreditEncoder.BLOCK_LENGTH;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final ClientLoop loop;
+    private final Runnable flush = this::flush;
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final SendFrameEncoder sends = new SendFrameEncoder();
+    private final ExpiredEncoder expired = new ExpiredEncoder();
+    private final ConsumerCreditEncoder credit = new ConsumerCreditEncoder();
+    /** Sessions that have acknowledgements to write at the next flush, so that many become one frame. */
+    private final ArrayDeque<Runnable> beforeFlush = new ArrayDeque<>();
+
+    private OutgoingFrameBuffer filling;
+    /** Event loop only. */
+    private OutgoingFrameBuffer flushing;
+
+    private FrameLink link;
+    private boolean isFlushScheduled;
+    /** Whether the event loop is writing a buffer now. */
+    private boolean isFlushing;
+
+    private boolean isFlushingLargeFrame;
+
+    private volatile boolean acceptsCompression;
+    private volatile long lastFlushNs;
+
+    public FrameWriter(ClientLoop loop) {
+        this.loop = loop;
+        lastFlushNs = loop.nowNs();
+        filling = new OutgoingFrameBuffer(loop.frameMemory());
+        flushing = new OutgoingFrameBuffer(loop.frameMemory());
+    }
+
+    public void attach(FrameLink newLink, int protocolVersion, boolean isCompressionAccepted) {
+        lock.lock();
+        try {
+            link = newLink;
+            sends.reset(protocolVersion);
+            acceptsCompression = isCompressionAccepted;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Drops unflushed frames, and all further ones until the next attach. */
+    public void detach() {
+        lock.lock();
+        try {
+            link = null;
+            sends.clear();
+            filling.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the broker of the current or last link accepts compressed messages. */
+    public boolean acceptsCompression() {
+        return acceptsCompression;
+    }
+
+    public long lastFlushNs() {
+        return lastFlushNs;
+    }
+
+    /**
+     * Runs the task on the event loop just before the next flush, which includes its frames.
+     *
+     * @return false if there is no link, in which case the task will not run
+     */
+    public boolean beforeFlush(Runnable task) {
+        lock.lock();
+        try {
+            if (link == null) {
+                return false;
+            }
+            beforeFlush.add(task);
+            scheduleFlush();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Runs the task on the event loop after a delay.
+     *
+     * @return null if there is no link, in which case the task will not run
+     */
+    public Future<?> schedule(Runnable task, long delayMs) {
+        lock.lock();
+        try {
+            return link == null ? null : loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public void write(OutgoingFrame frame) {
+        write(frame, false);
+    }
+
+    /**
+     * Writes a frame whose response the caller awaits next: immediately, on this thread if possible.
+     *
+     * @return the link that it was written to; null if it is left to the event loop or was dropped
+     */
+    public FrameLink writeAwaited(OutgoingFrame frame) {
+        return write(frame, true);
+    }
+
+    private FrameLink write(OutgoingFrame frame, boolean isAwaited) {
+        lock.lock();
+        try {
+            if (link != null) {
+                MutableDirectBuffer buffer = filling.begin(frame.maxLength());
+                filling.end(frame.encoding().encode(buffer, filling.offset(), header));
+                if (isAwaited && flushHere()) {
+                    return link;
+                }
+                scheduleFlush();
+            }
+            return null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether frames written from now on reach the broker after all that this connection's sessions have written. */
+    public boolean isInOrder() {
+        lock.lock();
+        try {
+            return !filling.hasLargeFrame() && !isFlushingLargeFrame && (link == null || !link.isInterleaving());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether frames written from now on reach the broker after one that {@link #writeAwaited} wrote to the other link. */
+    public boolean isOrderedAfter(FrameLink other) {
+        lock.lock();
+        try {
+            return link != null && other != null && link.sharesSocketWith(other);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Writes a message.
+     *
+     * @param isAwaited whether the caller awaits the response next; if so it is written immediately, on this thread if
+     *     possible
+     * @return the length that the broker charges to the session's credit
+     */
+    public int send(int session, boolean isTransacted, long sequence, EncodedMessageSlice message, boolean isAwaited) {
+        int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
+        EncodedMessageSlice written = message;
+        lock.lock();
+        try {
+            if (link != null) {
+                if (!acceptsCompression && message.isCompressed()) {
+                    // It was compressed for an earlier link.
+                    written = message.decompressed();
+                    checksum = MessageChecksum.of(written.array(), written.offset(), written.length());
+                }
+                sends.encode(filling, session, isTransacted, sequence, written, checksum);
+                // Transacted sends need not arrive before the commit, whose flush includes them.
+                boolean mayWait = isTransacted && filling.length() < GATHERED_LENGTH;
+                // Asynchronously confirmed sends are batched, so that they share an fsync.
+                boolean isAtOnce = isAwaited || sequence == 0 && isQuiet();
+                if (!mayWait && !(isAtOnce && flushHere())) {
+                    scheduleFlush();
+                }
+            }
+            return written.length();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Reports that a delivery expired before it reached the application. */
+    public void expired(int consumer, long deliveryId) {
+        lock.lock();
+        try {
+            if (link != null) {
+                MutableDirectBuffer buffer = filling.begin(EXPIRED_LENGTH);
+                expired.wrapAndApplyHeader(buffer, filling.offset(), header)
+                        .consumer(consumer)
+                        .deliveryId(deliveryId);
+                filling.end(EXPIRED_LENGTH);
+                scheduleFlush();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** @param hasWaited whether the application has recently had to wait for messages */
+    public void consumerCredit(int consumer, int messages, long bytes, boolean hasWaited) {
+        lock.lock();
+        try {
+            if (link != null) {
+                MutableDirectBuffer buffer = filling.begin(CREDIT_LENGTH);
+                credit.wrapAndApplyHeader(buffer, filling.offset(), header)
+                        .consumer(consumer)
+                        .messages(messages)
+                        .bytes(bytes)
+                        .waited((short) (hasWaited ? 1 : 0));
+                filling.end(CREDIT_LENGTH);
+                scheduleFlush();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether traffic is so low that waiting for the event loop would not batch anything. */
+    private boolean isQuiet() {
+        return loop.nowNs() - lastFlushNs > QUIET_NS;
+    }
+
+    /** Writes on this thread to avoid waking the event loop, unless that has frames which must go first. */
+    private boolean flushHere() {
+        if (isFlushScheduled || isFlushing || !filling.tryWriteDirectly(link)) {
+            return false;
+        }
+        lastFlushNs = loop.nowNs();
+        return true;
+    }
+
+    private void scheduleFlush() {
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            loop.execute(flush);
+        }
+    }
+
+    private void flush() {
+        for (Runnable task = nextBeforeFlush(); task != null; task = nextBeforeFlush()) {
+            task.run();
+        }
+        FrameLink target = beginFlush();
+        try {
+            if (target == null) {
+                flushing.clear();
+            } else {
+                lastFlushNs = loop.nowNs();
+                flushing.writeTo(target);
+            }
+        } finally {
+            endFlush();
+        }
+    }
+
+    private FrameLink beginFlush() {
+        lock.lock();
+        try {
+            isFlushScheduled = false;
+            isFlushing = true;
+            isFlushingLargeFrame = filling.hasLargeFrame();
+            OutgoingFrameBuffer filled = filling;
+            filling = flushing;
+            flushing = filled;
+            if (!beforeFlush.isEmpty()) {
+                // This task was added after the others ran, and saw this flush as scheduled although it was too late
+                // for it.
+                scheduleFlush();
+            }
+            return link;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void endFlush() {
+        lock.lock();
+        try {
+            isFlushing = false;
+            isFlushingLargeFrame = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Runnable nextBeforeFlush() {
+        lock.lock();
+        try {
+            return beforeFlush.poll();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.epona.demo;
+
+/** How a consumer's deliveries were settled. */
+enum DeliveryOutcome {
+    /** Acknowledged or committed: they must not be redelivered. */
+    CONSUMED,
+    /** Rolled back: they must be redelivered. */
+    RETURNED,
+    /** The response to the acknowledgement or commit was lost: they may be redelivered or not. */
+    UNKNOWN
+}

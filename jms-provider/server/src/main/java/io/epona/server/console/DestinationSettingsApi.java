@@ -1,0 +1,74 @@
+package io.epona.server.console;
+
+import io.epona.broker.settings.key.DestinationKey;
+import io.epona.jms.admin.DestinationInfo;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.destination.AdminDestination;
+import io.epona.server.http.HttpException;
+import io.epona.server.http.HttpHandlerRequest;
+import io.epona.server.http.HttpHandlerResponse;
+import jakarta.jms.JMSException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The API handlers for the settings of one destination: its own properties over the broker's configuration. */
+record DestinationSettingsApi(ServerConfiguration configuration) {
+
+    HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
+        AdminDestination destination = DestinationApi.destination(request);
+        DestinationInfo info = destination.find(request.connection().admin());
+        if (info == null) {
+            throw new HttpException(HttpException.NOT_FOUND, "no such destination: destination=" + destination.uri());
+        }
+        return HttpHandlerResponse.json(Map.of(
+                "rows",
+                Arrays.stream(DestinationKey.values())
+                        .filter(key -> key.scope() != DestinationKey.Scope.PAUSE)
+                        .map(key -> fields(key, info))
+                        .toList()));
+    }
+
+    private Map<String, Object> fields(DestinationKey key, DestinationInfo info) {
+        String inherited = configuration.destinationText(info.name(), key);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("key", key.key());
+        fields.put("value", info.properties().getOrDefault(key.key(), inherited));
+        fields.put("overridden", info.properties().containsKey(key.key()));
+        fields.put("inherited", inherited);
+        fields.put("choices", key.allowed().words());
+        // Plain text, without the manual's Markdown.
+        fields.put(
+                "description",
+                key.meaning().replaceAll("\\[(.*?)]\\(.*?\\)", "$1").replace("`", ""));
+        return fields;
+    }
+
+    /** Applies all changes or none. */
+    HttpHandlerResponse change(HttpHandlerRequest request) throws HttpException, JMSException {
+        AdminDestination destination = DestinationApi.destination(request);
+        Map<String, String> changes = new HashMap<>();
+        for (String assignment : request.all("set")) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length < 2) {
+                throw new HttpException(HttpException.BAD_REQUEST, "set must be key=value: set=" + assignment);
+            }
+            addOnce(changes, parts[0], parts[1]);
+        }
+        for (String key : request.all("unset")) {
+            addOnce(changes, key, null);
+        }
+        if (changes.isEmpty()) {
+            throw new HttpException(HttpException.BAD_REQUEST, "parameter is missing: set or unset");
+        }
+        return DestinationApi.change(request, destination, changes);
+    }
+
+    private static void addOnce(Map<String, String> changes, String key, String value) throws HttpException {
+        if (changes.containsKey(key)) {
+            throw new HttpException(HttpException.BAD_REQUEST, "setting is repeated: key=" + key);
+        }
+        changes.put(key, value);
+    }
+}

@@ -1,0 +1,183 @@
+package io.epona.server.console;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MessagesHandled;
+import io.epona.jms.admin.Replay;
+import io.epona.protocol.text.TimeArgumentParser;
+import io.epona.server.http.HttpException;
+import io.epona.server.http.HttpHandlerRequest;
+import io.epona.server.http.HttpHandlerResponse;
+import io.epona.server.http.HttpUserBrokerConnection;
+import io.epona.server.message.DeadLetterRedrive;
+import io.epona.server.message.MessageBodyFormat;
+import io.epona.server.message.MessageDisplayFields;
+import io.epona.server.shell.AdminResultFields;
+import io.epona.server.text.LazilyGeneratedText;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.QueueBrowser;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Enumeration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The API handlers that browse, purge, move and replay the messages of a queue, and browse those of a subscription. */
+final class MessageApi {
+    private static final int DEFAULT_MESSAGES = 20;
+    private static final int MAX_MESSAGES = 1_000;
+    /** Browsing to an offset reads all earlier messages. */
+    private static final int MAX_OFFSET = 100_000;
+
+    private static final int DEFAULT_BODY = 10_000;
+    private static final int MAX_BODY = 32 * 1024 * 1024;
+
+    /** Decoding UTF-8 briefly takes up to nine times the size of a message, so only one thread does it at a time. */
+    private final Object decoding = new Object();
+
+    HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
+        String queue = request.require("queue");
+        MessagePage page = page(request);
+        String selector = selector(request);
+        HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
+        // Fails if the queue does not exist, which a browser would create.
+        httpUserBrokerConnection.admin().forEachRow("browsableQueue", queue, row -> {});
+        return HttpHandlerResponse.rows(rows -> {
+            try (Connection connection = httpUserBrokerConnection.connect();
+                    Session session = connection.createSession();
+                    QueueBrowser browser =
+                            session.createBrowser(session.createQueue(queue), selector.isEmpty() ? null : selector)) {
+                connection.start();
+                return write(browser.getEnumeration(), page, rows);
+            }
+        });
+    }
+
+    HttpHandlerResponse listOfSubscription(HttpHandlerRequest request) throws HttpException, JMSException {
+        String name = request.require("subscription");
+        MessagePage page = page(request);
+        Enumeration<Message> messages = request.connection()
+                .admin()
+                .durableSubscriptions()
+                .browse(request.text("clientId", ""), name, selector(request));
+        return HttpHandlerResponse.rows(rows -> write(messages, page, rows));
+    }
+
+    /** The part of the browsed messages that a request asks for. */
+    private record MessagePage(int offset, int limit, int bodyLimit) {}
+
+    private static MessagePage page(HttpHandlerRequest request) throws HttpException {
+        return new MessagePage(
+                request.number("offset", 0, MAX_OFFSET),
+                request.number("limit", DEFAULT_MESSAGES, MAX_MESSAGES),
+                request.number("bodyLimit", DEFAULT_BODY, MAX_BODY));
+    }
+
+    /** @return the fields that follow the rows */
+    private Map<String, Object> write(Enumeration<?> messages, MessagePage page, Consumer<Object> rows)
+            throws JMSException, IOException {
+        for (int i = 0; i < page.offset() && messages.hasMoreElements(); i++) {
+            messages.nextElement();
+        }
+        for (int i = 0; i < page.limit() && messages.hasMoreElements(); i++) {
+            rows.accept(fields((Message) messages.nextElement(), page.bodyLimit()));
+        }
+        return Map.of("more", messages.hasMoreElements());
+    }
+
+    private Map<String, Object> fields(Message message, int bodyLimit) throws JMSException, IOException {
+        Map<String, Object> fields = MessageDisplayFields.headers(message);
+        LazilyGeneratedText body;
+        synchronized (decoding) {
+            Map<String, Object> properties = MessageDisplayFields.properties(message);
+            fields.put("properties", properties);
+            fields.put("numericProperties", numeric(properties));
+            body = MessageBodyFormat.of(message);
+        }
+        fields.put("bodyKind", MessageDisplayFields.bodyKind(message));
+        fields.put("bodyLength", body.length());
+        fields.put("body", body.truncate(bodyLimit));
+        return fields;
+    }
+
+    /** Repeats numbers as text with their JMS type, because many JSON parsers round a long, and JSON has no NaN. */
+    private static Map<String, Object> numeric(Map<String, Object> properties) {
+        Map<String, Object> numeric = new LinkedHashMap<>();
+        properties.forEach((name, value) -> {
+            if (value instanceof Number) {
+                String type =
+                        value instanceof Integer ? "int" : value.getClass().getSimpleName();
+                numeric.put(name, Map.of("type", type.toLowerCase(Locale.ROOT), "value", value.toString()));
+            }
+        });
+        return numeric;
+    }
+
+    /** Returns the selector for a request: by message ID, as given, or empty for all messages. */
+    static String selector(HttpHandlerRequest request) {
+        String id = request.text("id", "");
+        return id.isEmpty() ? request.text("selector", "") : "JMSMessageID = " + DeadLetterRedrive.quoted(id);
+    }
+
+    /** Like {@link #selector}, but rejects a request with both an ID and a selector. */
+    static String selectorOfChange(HttpHandlerRequest request) throws HttpException {
+        if (!request.all("id").isEmpty() && !request.all("selector").isEmpty()) {
+            throw new HttpException(HttpException.BAD_REQUEST, "give id or selector, not both");
+        }
+        return selector(request);
+    }
+
+    HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
+        String queue = request.require("queue");
+        EponaAdmin admin = request.connection().admin();
+        return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
+    }
+
+    HttpHandlerResponse move(HttpHandlerRequest request) throws HttpException, JMSException {
+        String queue = request.require("queue");
+        String target = request.require("target");
+        EponaAdmin admin = request.connection().admin();
+        return handled("moved", admin.move(queue, target, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
+    }
+
+    HttpHandlerResponse sendBack(HttpHandlerRequest request) throws HttpException, JMSException {
+        String queue = request.require("queue");
+        HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
+        try (Connection connection = httpUserBrokerConnection.connect()) {
+            connection.start();
+            return handled(
+                    "returned",
+                    new DeadLetterRedrive(httpUserBrokerConnection.admin(), connection)
+                            .run(queue, selectorOfChange(request)));
+        }
+    }
+
+    HttpHandlerResponse replay(HttpHandlerRequest request) throws HttpException, JMSException {
+        String queue = request.require("queue");
+        Instant now = InstantSource.system().instant();
+        String end = request.text("to", "");
+        Replay replay;
+        try {
+            replay = new Replay(
+                    true,
+                    queue,
+                    TimeArgumentParser.parse(request.require("from"), now),
+                    end.isEmpty() ? null : TimeArgumentParser.parse(end, now),
+                    request.text("selector", ""),
+                    request.text("target", queue));
+        } catch (IllegalArgumentException e) {
+            throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
+        }
+        return HttpHandlerResponse.json(
+                Map.of("replayed", request.connection().admin().replay(replay, count -> {})));
+    }
+
+    static HttpHandlerResponse handled(String verb, MessagesHandled handled) {
+        return HttpHandlerResponse.json(AdminResultFields.handled(verb, handled));
+    }
+}

@@ -1,0 +1,49 @@
+package io.epona.server.console;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.http.HttpException;
+import io.epona.server.http.HttpHandlerRequest;
+import io.epona.server.http.HttpHandlerResponse;
+import io.epona.server.message.HistorySearchArgument;
+import jakarta.jms.JMSException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The API handlers that search and trace messages in the journal. */
+final class MessageSearchApi {
+    private static final int DEFAULT_ROWS = 100;
+    private static final int MAX_ROWS = 1_000;
+
+    HttpHandlerResponse find(HttpHandlerRequest request) throws HttpException, JMSException {
+        String destination = request.text("destination", "*");
+        String from = request.text("from", "");
+        Instant now = InstantSource.system().instant();
+        String about;
+        try {
+            about = HistorySearchArgument.of(
+                    destination, from, request.text("to", ""), MessageApi.selector(request), now);
+        } catch (IllegalArgumentException e) {
+            throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
+        }
+        int limit = request.number("limit", DEFAULT_ROWS, MAX_ROWS);
+        EponaAdmin admin = request.connection().admin();
+        return HttpHandlerResponse.rows(rows -> {
+            long[] found = {0};
+            admin.forEachRow(HistorySearchArgument.REPORT, about, row -> {
+                if (found[0]++ < limit) {
+                    rows.accept(row);
+                }
+            });
+            Map<String, Object> summary = new LinkedHashMap<>(Map.of("total", found[0]));
+            HistorySearchArgument.gapUntil(admin, destination, from, now)
+                    .ifPresent(start -> summary.put("completeFromMs", start.toEpochMilli()));
+            return summary;
+        });
+    }
+
+    HttpHandlerResponse trace(HttpHandlerRequest request) throws HttpException {
+        return HttpHandlerResponse.report(request.connection(), "messageTrace", request.require("id"));
+    }
+}

@@ -1,0 +1,152 @@
+package io.epona.server.doctor;
+
+import io.epona.cluster.ClusterMember;
+import io.epona.cluster.ClusterSettings;
+import io.epona.cluster.NetworkSettings;
+import io.epona.cluster.net.InterNodeTls;
+import io.epona.cluster.net.UdpReachabilityProbe;
+import io.epona.protocol.tls.ServerTls;
+import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.tls.TlsFiles;
+import io.epona.server.config.ClusterNodeConfigurer;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.shell.CommandErrorReporter;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Checks a cluster node's prerequisites: the ports of the other members, its certificate, and the socket buffer limits.
+ */
+final class ClusterCheck {
+    private static final String CLUSTER = "cluster";
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
+    private static final int EXPIRY_WARNING_DAYS = 14;
+
+    /** Port offsets on which a follower receives the Raft log. Their sockets cannot echo a probe. */
+    private static final Set<Integer> UNPROBED_PORT_OFFSETS = Set.of(2, 3);
+
+    private final Path root;
+    private final DoctorReport report;
+
+    /** @param root the root of the file system that contains {@code proc} */
+    ClusterCheck(Path root, DoctorReport report) {
+        this.root = root;
+        this.report = report;
+    }
+
+    void run(ServerConfiguration configuration, Instant now) throws IOException {
+        try {
+            List<ClusterMember> members = ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS));
+            NetworkSettings network = ClusterNodeConfigurer.network(configuration);
+            TlsFiles tls = network.tls();
+            int datagramLength = network.datagramLength(network.mtuFor(members));
+            checkCertificate(tls, now);
+            int own = configuration.has(ConfigKey.CLUSTER_NODE) ? configuration.integer(ConfigKey.CLUSTER_NODE) : -1;
+            for (int node = 0; node < members.size(); node++) {
+                if (node != own) {
+                    checkPorts(node, members.get(node), datagramLength);
+                } else if (tls != null) {
+                    InterNodeTls.context(tls, members.get(node).host());
+                }
+            }
+        } catch (IllegalArgumentException | TlsException e) {
+            report.addFinding(
+                    CLUSTER, "settings are invalid: " + CommandErrorReporter.cause(e), "correct the cluster settings");
+        }
+        checkBuffer("rmem_max");
+        checkBuffer("wmem_max");
+    }
+
+    private void checkCertificate(TlsFiles files, Instant now) throws TlsException {
+        report.addFact("clusterEncrypted", files != null);
+        if (files != null) {
+            ServerTls tls = new ServerTls(files, ServerTls.ClientCertificates.REQUIRED);
+            tls.context();
+            long days = Duration.between(now, tls.validUntil()).toDays();
+            if (days < EXPIRY_WARNING_DAYS) {
+                report.addFinding(
+                        CLUSTER,
+                        "certificate expires soon: daysLeft=" + days + " file=" + files.certificate(),
+                        "renew it; the node reloads the file automatically");
+            }
+        }
+    }
+
+    private void checkPorts(int node, ClusterMember member, int datagramLength) {
+        String who = "node " + node + " ";
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
+            // Asked twice, so that a garbage collection does not count.
+            if (IntStream.range(0, 2).noneMatch(attempt -> member.responds())) {
+                report.addFinding(
+                        CLUSTER,
+                        who + "accepts connections, but does not respond: host=" + member.host() + " port="
+                                + member.port(),
+                        "its process is probably frozen or overloaded: run epona doctor there, and resume or restart it");
+                return;
+            }
+            List<Integer> blocked = new ArrayList<>();
+            List<Integer> narrow = new ArrayList<>();
+            for (int offset = 0; offset < ClusterMember.PORTS; offset++) {
+                InetSocketAddress address = new InetSocketAddress(socket.getInetAddress(), member.port() + offset);
+                if (UNPROBED_PORT_OFFSETS.contains(offset)) {
+                    continue;
+                }
+                if (!UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH)) {
+                    blocked.add(address.getPort());
+                } else if (dropsLargeDatagrams(address, datagramLength)) {
+                    narrow.add(address.getPort());
+                }
+            }
+            if (!narrow.isEmpty()) {
+                report.addFinding(
+                        CLUSTER,
+                        who + "receives small datagrams, but no full-size ones: host=" + member.host() + " ports="
+                                + narrow + " length=" + datagramLength,
+                        "raise the network's MTU or let IP fragments pass, or start a new cluster with a lower cluster.mtu");
+            }
+            if (!blocked.isEmpty()) {
+                report.addFinding(
+                        CLUSTER,
+                        who + "does not respond over UDP: host=" + member.host() + " ports=" + blocked,
+                        "open UDP " + member.port() + " to " + (member.port() + ClusterMember.PORTS - 1)
+                                + " between the nodes; nodes of older releases do not respond to this probe");
+            }
+        } catch (IOException e) {
+            report.addFinding(
+                    CLUSTER,
+                    who + "is unreachable: host=" + member.host() + " port=" + member.port() + " cause=" + e,
+                    "start it, or open that TCP port between the nodes");
+        }
+    }
+
+    /** An earlier release answers no padded probe, however short, so its silence says nothing about the network. */
+    private static boolean dropsLargeDatagrams(InetSocketAddress address, int length) throws IOException {
+        return UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH + 1)
+                && !UdpReachabilityProbe.reaches(address, length);
+    }
+
+    private void checkBuffer(String name) throws IOException {
+        Path file = root.resolve("proc/sys/net/core/" + name);
+        if (!Files.isReadable(file)) {
+            return;
+        }
+        long limit = Long.parseLong(Files.readAllLines(file).get(0).strip());
+        if (limit < NetworkSettings.SOCKET_BUFFER_LENGTH) {
+            report.addFinding(
+                    CLUSTER,
+                    "socket buffers are too small, so datagrams are dropped under load: " + name + "=" + limit,
+                    "sysctl -w net.core." + name + "=" + NetworkSettings.SOCKET_BUFFER_LENGTH);
+        }
+    }
+}

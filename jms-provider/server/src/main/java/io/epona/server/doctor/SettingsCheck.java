@@ -1,0 +1,127 @@
+package io.epona.server.doctor;
+
+import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.UsersFile;
+import io.epona.protocol.tls.ServerTls;
+import io.epona.protocol.tls.TlsException;
+import io.epona.server.config.BrokerConfigurer;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
+import io.epona.server.shell.CommandErrorReporter;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Checks the files, certificate and ports that the configuration refers to. */
+final class SettingsCheck {
+    /** Three-month certificates are normally renewed a month before expiry, so by now renewal is overdue. */
+    private static final int EXPIRY_WARNING_DAYS = 14;
+
+    private static final String USERS = "users";
+
+    private final ServerConfiguration configuration;
+    private final DoctorReport report;
+
+    SettingsCheck(ServerConfiguration configuration, DoctorReport report) {
+        this.configuration = configuration;
+        this.report = report;
+    }
+
+    /** @param isRunning whether a broker is running with this configuration, in which case its ports are in use */
+    void run(boolean isRunning, Instant now) {
+        checkUsers();
+        checkCertificate(now);
+        checkPort(ConfigKey.HOST, ConfigKey.PORT, isRunning);
+        checkPort(ConfigKey.HOST, ConfigKey.TLS_PORT, isRunning);
+        checkPort(ConfigKey.PROBE_HOST, ConfigKey.PROBE_PORT, isRunning);
+        if (!configuration.isDefault(ConfigKey.HTTP_PORT)) {
+            checkPort(ConfigKey.HTTP_HOST, ConfigKey.HTTP_PORT, isRunning);
+        }
+    }
+
+    private void checkUsers() {
+        try {
+            if (configuration.has(ConfigKey.USERS)) {
+                Path file = Path.of(configuration.text(ConfigKey.USERS));
+                report.addFact(USERS, (long) UsersFile.read(file).size());
+                if (UsersFile.isReadableByOthers(file)) {
+                    report.addFinding(
+                            USERS,
+                            "file is world-readable, which allows offline password guessing: file=" + file,
+                            "chmod o-r " + file);
+                }
+            } else if (!configuration.flag(ConfigKey.ANONYMOUS) && isRemotelyReachable()) {
+                report.addFinding(
+                        USERS,
+                        "are not configured, so anyone who can reach the port has full access: host="
+                                + configuration.text(ConfigKey.HOST),
+                        "run epona users add, or set anonymous=true if this is intended");
+            }
+            if (configuration.has(ConfigKey.RIGHTS)) {
+                Path file = Path.of(configuration.text(ConfigKey.RIGHTS));
+                for (String warning : PermissionRules.read(file).suspectPatterns()) {
+                    report.addFinding("permissions", "are suspect: " + warning + " file=" + file, "correct the rule");
+                }
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            report.addFinding(
+                    USERS, "or permissions file cannot be read: " + CommandErrorReporter.cause(e), "correct the file");
+        }
+    }
+
+    /** Whether the broker listens on an address other than loopback. */
+    private boolean isRemotelyReachable() {
+        InetSocketAddress address = new InetSocketAddress(configuration.text(ConfigKey.HOST), 0);
+        return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
+    }
+
+    private void checkCertificate(Instant now) {
+        try {
+            Optional<ServerTls> tls = BrokerConfigurer.tls(configuration);
+            if (tls.isEmpty()) {
+                return;
+            }
+            tls.get().context();
+            BrokerConfigurer.httpTls(configuration).orElseThrow().context();
+            long days = Duration.between(now, tls.get().validUntil()).toDays();
+            report.addFact("certificateDaysLeft", days);
+            if (days < EXPIRY_WARNING_DAYS) {
+                report.addFinding(
+                        "certificate",
+                        "expires soon: daysLeft=" + days + " file=" + configuration.text(ConfigKey.TLS_CERTIFICATE),
+                        "renew it; the broker reloads the file automatically");
+            }
+        } catch (TlsException e) {
+            report.addFinding("certificate", "cannot be used: " + CommandErrorReporter.cause(e), "correct the file");
+        } catch (IllegalArgumentException e) {
+            report.addFinding("settings", "are invalid: " + e.getMessage(), "correct them");
+        }
+    }
+
+    private void checkPort(ConfigKey hostKey, ConfigKey portKey, boolean isRunning) {
+        if (!configuration.has(portKey) || configuration.integer(portKey) <= 0 || isRunning) {
+            return;
+        }
+        String host = configuration.text(hostKey);
+        int port = configuration.integer(portKey);
+        InetSocketAddress address = new InetSocketAddress(host, port);
+        // Bind without listening, so that a broker starting at the same time can still use the port.
+        try (Socket socket = new Socket()) {
+            if (address.isUnresolved()) {
+                throw new IOException("unknown host");
+            }
+            socket.setReuseAddress(true);
+            socket.bind(address);
+        } catch (IOException e) {
+            report.addFinding(
+                    "port",
+                    "cannot be bound: " + hostKey.key() + "=" + host + " " + portKey.key() + "=" + port + " cause="
+                            + CommandErrorReporter.cause(e),
+                    "stop the process that uses it, or change " + portKey.key());
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.epona.server.shell;
+
+import io.epona.server.text.InertLineWriter;
+import java.io.BufferedWriter;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** A command's standard input and output, as bytes. */
+public record StandardStreams(InputStream in, OutputStream out) {
+    /** The top-level command, which owns the streams. */
+    public interface Owner {
+        StandardStreams streams();
+    }
+
+    /** The process's own streams. {@code System.out} would swallow a failed write, and a received message with it. */
+    public static StandardStreams ofProcess() {
+        return new StandardStreams(System.in, new FileOutputStream(FileDescriptor.out));
+    }
+
+    /** Whether {@link #out} is known to be a terminal. */
+    public boolean isOutTerminal() {
+        return out instanceof FileOutputStream && Terminals.isStandardOutput();
+    }
+
+    /** The streams of a running command. */
+    public static StandardStreams of(CommandSpec command) {
+        return ((Owner) command.root().userObject()).streams();
+    }
+
+    /**
+     * Standard output in UTF-8, whatever the locale, and buffered. A failed write throws {@link UncheckedIOException}, so that
+     * a listing ends when its pipe is closed or its disk is full.
+     */
+    public PrintWriter bufferedOut() {
+        return buffered(out, "standard output");
+    }
+
+    /** Like {@link #bufferedOut()}, for a stream with this name. Closing the writer leaves the stream open. */
+    public static PrintWriter buffered(OutputStream target, String name) {
+        return new InertLineWriter(
+                new BufferedWriter(new OutputStreamWriter(new UncheckedOutput(target, name), StandardCharsets.UTF_8)),
+                false);
+    }
+
+    /** {@link PrintWriter} swallows an {@link IOException}, but not an unchecked one. The target must not buffer. */
+    private static final class UncheckedOutput extends OutputStream {
+        private final OutputStream target;
+        private final String name;
+
+        UncheckedOutput(OutputStream target, String name) {
+            this.name = name;
+            this.target = target;
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            try {
+                target.write(bytes, offset, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write to " + name + ": cause=" + e.getMessage(), e);
+            }
+        }
+    }
+}

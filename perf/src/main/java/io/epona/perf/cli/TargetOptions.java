@@ -1,0 +1,186 @@
+package io.epona.perf.cli;
+
+import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.perf.provider.PresetRegistry;
+import io.epona.perf.provider.ProviderException;
+import io.epona.perf.provider.ProviderPreset;
+import io.epona.perf.workload.BenchmarkWorkload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Command-line options that select the provider and broker to measure. */
+final class TargetOptions {
+    @Option(
+            names = "--provider",
+            paramLabel = "NAME",
+            description = "A built-in provider; see `perf providers` (default: epona). Without --url, its"
+                    + " broker is started for the run in a separate process.")
+    private String provider;
+
+    @Option(names = "--url", paramLabel = "URL", description = "URL of a running broker.")
+    private String url;
+
+    @Option(
+            names = "--factory",
+            paramLabel = "CLASS",
+            description =
+                    "ConnectionFactory class of any provider, or a BenchmarkDriver; with --lookup, its initial context factory class.")
+    private String factory;
+
+    @Option(names = "--lookup", paramLabel = "NAME", description = "The ConnectionFactory's name in JNDI.")
+    private String lookup;
+
+    @Option(
+            names = "--jars",
+            paramLabel = "PATH",
+            description = "Class path for --factory: a jar or a directory of jars; may be repeated.")
+    private List<Path> jars = new ArrayList<>();
+
+    @Option(
+            names = "--property",
+            paramLabel = "NAME=VALUE",
+            description = "A property of the factory or of the JNDI environment; may be repeated.")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "A broker setting, as in the configuration file; may be repeated. Only for Epona without --url.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(
+            names = "--client-option",
+            paramLabel = "NAME=VALUE",
+            description = "An option to append to the client's URL; may be repeated.")
+    private List<String> clientOptions = new ArrayList<>();
+
+    @Option(
+            names = "--rabbitmq",
+            paramLabel = "FILE",
+            description = "The rabbitmq-server that the RabbitMQ presets start (default: the one on the PATH).")
+    private Path rabbitMq;
+
+    @Option(
+            names = "--epona",
+            paramLabel = "DIR",
+            description = "Another built checkout of Epona, whose broker and client are measured (default: this one).")
+    private Path checkout;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Data directory for a broker that the harness starts (default: the temporary directory).")
+    private Path data = Path.of(System.getProperty("java.io.tmpdir"));
+
+    BenchmarkTarget open() throws PerfCommandException, ProviderException, IOException {
+        return open(Map.of());
+    }
+
+    /** Opens the target, unless its client does not support one of the workloads. */
+    BenchmarkTarget openFor(List<BenchmarkWorkload> workloads)
+            throws PerfCommandException, ProviderException, IOException {
+        for (BenchmarkWorkload workload : workloads) {
+            if (!preset().isJms() && !workload.jmsOnlyOptions().isEmpty()) {
+                throw new PerfCommandException(
+                        PerfExitCode.USAGE,
+                        "these options need a JMS provider: options=" + workload.jmsOnlyOptions() + " provider="
+                                + provider,
+                        null);
+            }
+        }
+        return open();
+    }
+
+    /** @param needed broker settings that the command requires; the harness must then start the broker itself */
+    BenchmarkTarget open(Map<String, String> needed) throws PerfCommandException, ProviderException, IOException {
+        return open(needed, List.of());
+    }
+
+    /** As {@link #open(Map)}, with options for the JVM of a broker that the harness starts. */
+    BenchmarkTarget open(Map<String, String> needed, List<String> jvmOptions)
+            throws PerfCommandException, ProviderException, IOException {
+        BenchmarkTarget target = startOrConnect(needed, jvmOptions);
+        try {
+            for (String option : clientOptions) {
+                target.addClientOption(option);
+            }
+            return target;
+        } catch (ProviderException e) {
+            target.close();
+            throw e;
+        }
+    }
+
+    private BenchmarkTarget startOrConnect(Map<String, String> needed, List<String> jvmOptions)
+            throws PerfCommandException, ProviderException, IOException {
+        if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE,
+                    "broker settings require a broker started by the harness: leave out --url and --factory",
+                    null);
+        }
+        if (factory != null) {
+            if (provider != null) {
+                throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
+            }
+            if (checkout != null) {
+                throw new PerfCommandException(PerfExitCode.USAGE, "choose --epona or --factory", null);
+            }
+            return BenchmarkTarget.connect(
+                    factory, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
+        }
+        ProviderPreset preset = preset();
+        if (url == null && preset.isStartable()) {
+            if (!properties.isEmpty()) {
+                throw new PerfCommandException(PerfExitCode.USAGE, "--property needs --url or --factory", null);
+            }
+            Map<String, String> all = new LinkedHashMap<>(needed);
+            all.putAll(settings);
+            for (String option : jvmOptions) {
+                preset = preset.withJvmOption(option);
+            }
+            return BenchmarkTarget.start(preset.with(all), data);
+        }
+        ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
+        Map<String, String> all = new LinkedHashMap<>(spec.properties());
+        all.putAll(properties);
+        return BenchmarkTarget.connect(
+                preset, new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
+    }
+
+    ProviderPreset preset() throws ProviderException {
+        ProviderPreset preset =
+                PresetRegistry.named(provider == null ? "epona" : provider).withRabbitMq(rabbitMq);
+        return checkout == null ? preset : preset.withCheckout(checkout);
+    }
+
+    /** The data directory of a broker that the harness starts. */
+    Path data() {
+        return data;
+    }
+
+    private List<Path> files() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path path : jars) {
+            if (Files.isDirectory(path)) {
+                try (Stream<Path> list = Files.list(path)) {
+                    list.filter(file -> file.toString().endsWith(".jar"))
+                            .sorted()
+                            .forEach(files::add);
+                }
+            } else {
+                files.add(path);
+            }
+        }
+        return files;
+    }
+}

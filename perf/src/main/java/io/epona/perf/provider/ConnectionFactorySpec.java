@@ -1,0 +1,207 @@
+package io.epona.perf.provider;
+
+import io.epona.perf.driver.BenchmarkDriver;
+import io.epona.perf.driver.jms.JmsBenchmarkDriver;
+import io.epona.perf.machine.MachineDescription;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.XAConnectionFactory;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+
+/**
+ * Specifies how to obtain a connection factory, or the driver of a native client: by class name or by JNDI lookup.
+ *
+ * @param jars the client's jars; if empty, the harness's class path is used
+ * @param className the factory class or, with a {@code lookup}, the initial context factory
+ * @param url the broker address, passed to a constructor if one accepts it, otherwise to a setter; for JNDI, the
+ *     provider URL
+ * @param properties additional settings, passed to {@code setName(value)}, to {@code setProperty(name, value)} if there
+ *     is no such setter, or to the JNDI environment
+ * @param lookup the JNDI name, or null to instantiate the class
+ */
+public record ConnectionFactorySpec(
+        List<Path> jars, String className, String url, Map<String, String> properties, String lookup) {
+    private static final List<String> URL_SETTERS =
+            List.of("setBrokerURL", "setUrl", "setUri", "setURI", "setRemoteURI", "setServerUrl", "setAddressList");
+
+    /** Makes defensive copies. */
+    public ConnectionFactorySpec {
+        jars = List.copyOf(jars);
+        properties = Map.copyOf(properties);
+    }
+
+    /** Specifies a factory by class name and URL only. */
+    public static ConnectionFactorySpec of(List<Path> jars, String className, String url) {
+        return new ConnectionFactorySpec(jars, className, url, Map.of(), null);
+    }
+
+    /** Specifies one of the harness's drivers, to be loaded together with its client's jars. */
+    static ConnectionFactorySpec ofDriver(List<Path> clientJars, String className, String url) {
+        List<Path> jars = new ArrayList<>(clientJars);
+        jars.add(MachineDescription.codeLocation());
+        return of(jars, className, url);
+    }
+
+    /** Returns this specification with {@code name=value} appended to the URL's query. */
+    ConnectionFactorySpec withOption(String option) throws ProviderException {
+        if (url == null) {
+            throw new ProviderException("client takes no URL to add an option to: option=" + option);
+        }
+        return withUrl(url + (url.contains("?") ? "&" : "?") + option);
+    }
+
+    ConnectionFactorySpec withClass(String otherClassName) {
+        return new ConnectionFactorySpec(jars, otherClassName, url, properties, lookup);
+    }
+
+    ConnectionFactorySpec withUrl(String otherUrl) {
+        return new ConnectionFactorySpec(jars, className, otherUrl, properties, lookup);
+    }
+
+    /**
+     * Creates the factory. The provider's class loader becomes the context class loader of this thread, and so of the
+     * threads that it starts.
+     *
+     * @throws ProviderException if the factory cannot be loaded, created or looked up
+     */
+    public ConnectionFactory create() throws ProviderException {
+        return as(ConnectionFactory.class, createObject());
+    }
+
+    /** As {@link #create()}, for XA. The result need not also be a ConnectionFactory. */
+    public XAConnectionFactory createXa() throws ProviderException {
+        return as(XAConnectionFactory.class, createObject());
+    }
+
+    /** As {@link #create()}, for a class that is either a driver or a ConnectionFactory. */
+    BenchmarkDriver createDriver() throws ProviderException {
+        Object created = createObject();
+        return created instanceof BenchmarkDriver driver
+                ? driver
+                : new JmsBenchmarkDriver(as(ConnectionFactory.class, created)::createConnection);
+    }
+
+    private static <T> T as(Class<T> type, Object factory) throws ProviderException {
+        if (type.isInstance(factory)) {
+            return type.cast(factory);
+        }
+        throw new ProviderException("not a " + type.getName() + ": class="
+                + (factory == null ? null : factory.getClass().getName()));
+    }
+
+    private Object createObject() throws ProviderException {
+        ClassLoader loader =
+                jars.isEmpty() ? ConnectionFactorySpec.class.getClassLoader() : ProviderClassLoader.of(jars);
+        Thread.currentThread().setContextClassLoader(loader);
+        try {
+            return lookup == null ? instantiate(loader) : lookUp();
+        } catch (ClassNotFoundException | LinkageError e) {
+            throw new ProviderException("class not loaded: class=" + className + " problem=" + e + " jars=" + jars, e);
+        } catch (InvocationTargetException e) {
+            throw new ProviderException(
+                    "factory threw an exception: class=" + className + " problem=" + e.getCause(), e);
+        } catch (ReflectiveOperationException e) {
+            throw new ProviderException("cannot create factory: class=" + className + " problem=" + e, e);
+        } catch (NamingException e) {
+            throw new ProviderException("lookup failed: name=" + lookup + " problem=" + e, e);
+        }
+    }
+
+    private Object lookUp() throws NamingException {
+        Properties environment = new Properties();
+        environment.putAll(properties);
+        environment.put("java.naming.factory.initial", className);
+        if (url != null) {
+            environment.put("java.naming.provider.url", url);
+        }
+        return new InitialContext(environment).lookup(lookup);
+    }
+
+    private Object instantiate(ClassLoader loader) throws ReflectiveOperationException {
+        Class<?> type = loader.loadClass(className);
+        Object factory;
+        Constructor<?> withUrl = constructor(type);
+        if (url == null) {
+            factory = type.getConstructor().newInstance();
+        } else if (withUrl != null) {
+            factory = withUrl.newInstance(url);
+        } else {
+            factory = type.getConstructor().newInstance();
+            urlSetter(type).invoke(factory, url);
+        }
+        for (Map.Entry<String, String> property : new LinkedHashMap<>(properties).entrySet()) {
+            set(factory, property.getKey(), property.getValue());
+        }
+        return factory;
+    }
+
+    private static Constructor<?> constructor(Class<?> type) {
+        try {
+            return type.getConstructor(String.class);
+        } catch (NoSuchMethodException e) {
+            // The caller falls back to a setter.
+            return null;
+        }
+    }
+
+    private static Method urlSetter(Class<?> type) throws NoSuchMethodException {
+        for (String name : URL_SETTERS) {
+            for (Method method : type.getMethods()) {
+                if (method.getName().equals(name)
+                        && List.of(method.getParameterTypes()).equals(List.of(String.class))) {
+                    return method;
+                }
+            }
+        }
+        throw new NoSuchMethodException("neither a constructor for the URL nor a setter: setters=" + URL_SETTERS);
+    }
+
+    private static void set(Object factory, String name, String value) throws ReflectiveOperationException {
+        String setter = "set" + Character.toUpperCase(name.charAt(0)) + name.substring(1);
+        for (Method method : factory.getClass().getMethods()) {
+            if (method.getName().equals(setter) && method.getParameterCount() == 1) {
+                method.invoke(factory, converted(value, method.getParameterTypes()[0]));
+                return;
+            }
+        }
+        factory.getClass().getMethod("setProperty", String.class, String.class).invoke(factory, name, value);
+    }
+
+    private static Object converted(String value, Class<?> type) {
+        if (type == int.class || type == Integer.class) {
+            return Integer.valueOf(value);
+        }
+        if (type == long.class || type == Long.class) {
+            return Long.valueOf(value);
+        }
+        return type == boolean.class || type == Boolean.class ? Boolean.valueOf(value) : value;
+    }
+
+    /** Describes the factory for the result file. Hides the values of properties whose names suggest a secret. */
+    public Map<String, Object> describe() {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("class", className);
+        map.put("url", url);
+        map.put("lookup", lookup);
+        Map<String, Object> shown = new LinkedHashMap<>();
+        properties.forEach((name, value) -> shown.put(name, isSecret(name) ? "(not shown)" : value));
+        map.put("properties", shown);
+        map.put("jars", jars.stream().map(jar -> jar.getFileName().toString()).toList());
+        return map;
+    }
+
+    private static boolean isSecret(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return lower.contains("password") || lower.contains("credentials") || lower.contains("secret");
+    }
+}

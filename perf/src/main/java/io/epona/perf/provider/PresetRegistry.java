@@ -1,0 +1,44 @@
+package io.epona.perf.provider;
+
+import io.epona.perf.provider.ArtemisBenchmarkPreset.Variant;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The registry of built-in provider presets. */
+public final class PresetRegistry {
+    private static final List<ProviderPreset> ALL = List.of(
+            new EponaBenchmarkPreset(),
+            EponaBenchmarkPreset.withoutFsync(),
+            new EponaClusterBenchmarkPreset(new EponaBenchmarkPreset()),
+            new ArtemisBenchmarkPreset(Variant.CREATED),
+            new ArtemisBenchmarkPreset(Variant.BEST),
+            new ArtemisBenchmarkPreset(Variant.AIO),
+            new ArtemisBenchmarkPreset(Variant.AIO_BEST),
+            new ArtemisBenchmarkPreset(Variant.REPLICATED),
+            new ActiveMqClassicBenchmarkPreset(),
+            new OpenMqBenchmarkPreset(),
+            new RabbitMqBenchmarkPreset(),
+            new RabbitMqQuorumBenchmarkPreset(1, null),
+            new RabbitMqQuorumBenchmarkPreset(3, null),
+            new KafkaBenchmarkPreset(1, true),
+            new KafkaBenchmarkPreset(1, false),
+            new KafkaBenchmarkPreset(3, true),
+            new KafkaBenchmarkPreset(3, false),
+            new RocketMqBenchmarkPreset());
+
+    private PresetRegistry() {}
+
+    /** Returns all presets. */
+    public static List<ProviderPreset> all() {
+        return ALL;
+    }
+
+    /** @throws ProviderException if no preset has this name */
+    public static ProviderPreset named(String name) throws ProviderException {
+        return ALL.stream()
+                .filter(preset -> preset.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new ProviderException("unknown provider: name=" + name + " known="
+                        + ALL.stream().map(ProviderPreset::name).collect(Collectors.joining(","))));
+    }
+}

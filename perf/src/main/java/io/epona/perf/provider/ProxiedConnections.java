@@ -1,0 +1,80 @@
+package io.epona.perf.provider;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Creates connections that each pass through their own proxy and can be cut or rate-limited individually. Each has its own factory,
+ * because a client may share one socket among connections to the same address. Not thread-safe.
+ */
+public final class ProxiedConnections implements ConnectionSupplier, AutoCloseable {
+    private static final Pattern ADDRESS = Pattern.compile("(?<=//)(\\[[^]]+]|[^/:?,]+):(\\d+)");
+
+    private final ConnectionFactorySpec spec;
+    private final InetSocketAddress broker;
+    private final LinkSpeed speed;
+    private final List<LoopbackProxy> detours = new ArrayList<>();
+
+    ProxiedConnections(ConnectionFactorySpec spec, LinkSpeed speed) throws ProviderException {
+        this.spec = spec;
+        this.speed = speed;
+        Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
+        if (!matcher.find()) {
+            throw new ProviderException((speed.isLimited() ? "a slow link" : "cutting connections")
+                    + " requires a URL with a host and a port: url=" + spec.url());
+        }
+        broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
+    }
+
+    @Override
+    public Connection connect() throws JMSException {
+        try {
+            LoopbackProxy detour = new LoopbackProxy(broker, speed);
+            detours.add(detour);
+            String url = ADDRESS.matcher(spec.url()).replaceFirst("127.0.0.1:" + detour.port());
+            return spec.withUrl(url).create().createConnection();
+        } catch (IOException | ProviderException e) {
+            JMSException failed = new JMSException("cannot connect through proxy: broker=" + broker + " problem=" + e);
+            failed.initCause(e);
+            throw failed;
+        }
+    }
+
+    /** The number of connections. */
+    public int count() {
+        return detours.size();
+    }
+
+    /** Cuts one connection off from the broker, until {@link #restore}. */
+    public void cut(int index) {
+        detours.get(index).cut();
+    }
+
+    /** Lets all connections reach the broker again. */
+    public void restore() {
+        detours.forEach(LoopbackProxy::restore);
+    }
+
+    /** The bytes that all connections have received. */
+    public long bytesToClients() {
+        return detours.stream().mapToLong(LoopbackProxy::bytesToClient).sum();
+    }
+
+    /** Lets the existing connections run at full speed. */
+    public void removeRateLimit() {
+        detours.forEach(LoopbackProxy::removeRateLimit);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (LoopbackProxy detour : detours) {
+            detour.close();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.epona.perf.report;
+
+import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySummary;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/**
+ * A rate, latency or CPU figure that can be read from any result.
+ *
+ * @param name the display name, including the unit
+ * @param isRate whether higher is better
+ * @param value reads the figure, in the unit of its name; 0 if the result has none
+ */
+public record Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResult> value) {
+    private static final double NS_PER_MS = 1e6;
+    private static final double NS_PER_US = 1e3;
+
+    /** All metrics that a comparison shows. */
+    public static List<Metric> all() {
+        return Stream.of(
+                        Stream.of(
+                                new Metric("sent/s", true, r -> r.throughput().sentPerS()),
+                                new Metric(
+                                        "received/s", true, r -> r.throughput().receivedPerS()),
+                                new Metric(
+                                        "drained/s", true, r -> r.throughput().drainedPerS())),
+                        latencies("send", BenchmarkResult::sends),
+                        latencies("end to end", BenchmarkResult::deliveries),
+                        latencies("quiet queue", BenchmarkResult::quietDeliveries),
+                        Stream.of(
+                                new Metric(
+                                        "broker CPU per message, µs",
+                                        false,
+                                        r -> r.cpu().brokerNs() / NS_PER_US),
+                                new Metric(
+                                        "client CPU per message, µs",
+                                        false,
+                                        r -> r.cpu().clientNs() / NS_PER_US)))
+                .flatMap(metrics -> metrics)
+                .toList();
+    }
+
+    private static Stream<Metric> latencies(String name, Function<BenchmarkResult, LatencySummary> of) {
+        return Stream.of(
+                new Metric(name + " p50, ms", false, r -> of.apply(r).p50Ns() / NS_PER_MS),
+                new Metric(name + " p90, ms", false, r -> of.apply(r).p90Ns() / NS_PER_MS),
+                new Metric(name + " p99, ms", false, r -> of.apply(r).p99Ns() / NS_PER_MS),
+                new Metric(name + " p99.9, ms", false, r -> of.apply(r).p999Ns() / NS_PER_MS),
+                new Metric(name + " max, ms", false, r -> of.apply(r).maxNs() / NS_PER_MS));
+    }
+
+    /** Formats this metric of a result for a table. */
+    public String text(BenchmarkResult result) {
+        return text(value.applyAsDouble(result));
+    }
+
+    /** Formats a value of this metric for a table. */
+    public String text(double figure) {
+        return isRate ? NumberFormat.rate(figure) : NumberFormat.significant(figure);
+    }
+
+    /** The ratio to the baseline's value; not finite if the baseline has none. */
+    public double ratio(BenchmarkResult result, BenchmarkResult baseline) {
+        return value.applyAsDouble(result) / value.applyAsDouble(baseline);
+    }
+}

@@ -1,0 +1,73 @@
+package io.epona.perf.report;
+
+import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.CpuCost;
+import io.epona.perf.result.LatencySummary;
+import java.util.List;
+
+/** Formats the result of a run for a terminal. */
+public final class TextReport {
+    private TextReport() {}
+
+    /** Returns the multi-line report. */
+    public static String text(BenchmarkResult result) {
+        TextTable latencies =
+                new TextTable("latency, ms", "count", "mean", "p50", "p90", "p99", "p99.9", "p99.99", "max");
+        latencies.add(row("send", result.sends()));
+        if (result.deliveries().count() > 0) {
+            latencies.add(row("end to end", result.deliveries()));
+        }
+        if (result.quietDeliveries().count() > 0) {
+            latencies.add(row("quiet queue", result.quietDeliveries()));
+        }
+        var throughput = result.throughput();
+        StringBuilder text = new StringBuilder(result.label()).append('\n');
+        text.append("sent ").append(NumberFormat.rate(throughput.sentPerS())).append("/s");
+        text.append(", received ")
+                .append(NumberFormat.rate(throughput.receivedPerS()))
+                .append("/s");
+        text.append(" over ")
+                .append(NumberFormat.significant(throughput.measuredS()))
+                .append(" s");
+        if (throughput.drainedPerS() > 0) {
+            text.append(", backlog drained at ")
+                    .append(NumberFormat.rate(throughput.drainedPerS()))
+                    .append("/s");
+        }
+        text.append('\n');
+        if (throughput.isMissed()) {
+            text.append("MISSED RATE: the schedule was ")
+                    .append(NumberFormat.rate(throughput.targetPerS()))
+                    .append("/s; the provider could not keep up, so the latencies are not representative\n");
+        }
+        return text.append(latencies.text())
+                .append(conditions(result))
+                .append(result.deliveryCheck().text())
+                .append('\n')
+                .toString();
+    }
+
+    private static String conditions(BenchmarkResult result) {
+        CpuCost cpu = result.cpu();
+        String broker = cpu.brokerNs() == 0 ? "" : "broker " + NumberFormat.significant(cpu.brokerNs() / 1e3) + " µs, ";
+        return "CPU per message: " + broker + "client " + NumberFormat.significant(cpu.clientNs() / 1e3)
+                + " µs\nwarm-up: "
+                + NumberFormat.significant(result.warmUp().seconds()) + " s"
+                + (result.warmUp().isCutShort() ? ", NOT STEADY at its limit (see --max-warmup)" : "")
+                + result.warmUp().stealRemark()
+                + "\ndurable when confirmed: " + result.durability() + "\n";
+    }
+
+    private static List<String> row(String name, LatencySummary summary) {
+        return List.of(
+                name,
+                Long.toString(summary.count()),
+                NumberFormat.ms(summary.meanNs()),
+                NumberFormat.ms(summary.p50Ns()),
+                NumberFormat.ms(summary.p90Ns()),
+                NumberFormat.ms(summary.p99Ns()),
+                NumberFormat.ms(summary.p999Ns()),
+                NumberFormat.ms(summary.p9999Ns()),
+                NumberFormat.ms(summary.maxNs()));
+    }
+}

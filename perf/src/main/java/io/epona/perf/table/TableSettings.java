@@ -1,0 +1,118 @@
+package io.epona.perf.table;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The settings for measuring the benchmark table.
+ *
+ * @param rows row numbers or ids; if empty, all rows
+ * @param peers the providers to compare Epona with, or null for each row's default; the first determines the open-loop
+ *     rates. A row with contenders of its own keeps only those that are named
+ * @param rounds runs per contender and row
+ * @param times the lengths of a run
+ * @param isTimeSliced whether to time-slice the contenders where possible; durations then count each one's own slices
+ * @param rates open-loop rates by row, instead of half of the peer's maximum
+ * @param paths the directories and programs
+ * @param isResumed whether to keep the runs that the output directory already has
+ */
+public record TableSettings(
+        List<String> rows,
+        List<String> peers,
+        int rounds,
+        RunLengths times,
+        boolean isTimeSliced,
+        Map<String, Double> rates,
+        TablePaths paths,
+        boolean isResumed) {
+    /** The provider to which the goals apply. */
+    static final String OWN = "epona";
+
+    private static final List<String> DEFAULT_PEERS = List.of("artemis-best");
+
+    /**
+     * The lengths of a run, in seconds.
+     *
+     * @param warmupS the warm-up; with {@code maxWarmupS} its minimum; null to warm up until the rate is steady
+     * @param maxWarmupS the limit for a warm-up that waits for a steady rate, or null for the default
+     * @param durationS the measurement
+     */
+    public record RunLengths(Double warmupS, Double maxWarmupS, double durationS) {
+        private static final double MIN_WARMUP_S = 4;
+        /** Where a steady rate cannot be detected: under time slicing, and on an idle broker. */
+        private static final double FIXED_WARMUP_S = 15;
+
+        boolean isFixed() {
+            return warmupS != null && maxWarmupS == null;
+        }
+
+        double minWarmupS() {
+            return warmupS != null ? warmupS : maxWarmupS == null ? MIN_WARMUP_S : Math.min(MIN_WARMUP_S, maxWarmupS);
+        }
+
+        double fixedWarmupS() {
+            return warmupS == null ? FIXED_WARMUP_S : warmupS;
+        }
+
+        /** The lengths for a run that has only {@code 1/count} of the time. */
+        RunLengths timeSliced(int count) {
+            return new RunLengths(fixedWarmupS() * count, null, durationS * count);
+        }
+
+        /** The options of {@code run}, with a limit for the warm-up that applies unless one was given. */
+        List<String> options(double defaultMaxWarmupS) {
+            if (isFixed()) {
+                return List.of("--duration", Double.toString(durationS), "--warmup", warmupS.toString());
+            }
+            double mostS = maxWarmupS == null ? defaultMaxWarmupS : maxWarmupS;
+
+            return List.of(
+                    "--duration",
+                    Double.toString(durationS),
+                    "--warmup",
+                    Double.toString(minWarmupS()),
+                    "--max-warmup",
+                    Double.toString(mostS));
+        }
+    }
+
+    /**
+     * The directories and programs.
+     *
+     * @param data the data directory for brokers
+     * @param out the output directory
+     * @param rabbitMq the {@code rabbitmq-server}, or null for the one on the PATH
+     */
+    public record TablePaths(Path data, Path out, Path rabbitMq) {}
+
+    /** Makes defensive copies. */
+    public TableSettings {
+        rows = List.copyOf(rows);
+        peers = peers == null ? null : List.copyOf(peers);
+        rates = Map.copyOf(rates);
+    }
+
+    /** The providers that run a row, Epona first. */
+    List<String> providers(TableRow row) {
+        if (!row.isInSeries()) {
+            return Stream.concat(Stream.of(OWN), (peers == null ? DEFAULT_PEERS : peers).stream())
+                    .distinct()
+                    .toList();
+        }
+        return row.providers().stream()
+                .filter(name -> name.equals(row.providers().get(0)) || peers == null || peers.contains(name))
+                .toList();
+    }
+
+    /** The start of a command that measures a provider. */
+    List<String> command(String name, String provider) {
+        List<String> command = new ArrayList<>(List.of(name, "--provider", provider, "--data", paths.data.toString()));
+        if (paths.rabbitMq != null && provider.startsWith("rabbitmq")) {
+            command.addAll(List.of("--rabbitmq", paths.rabbitMq.toString()));
+        }
+        return command;
+    }
+}

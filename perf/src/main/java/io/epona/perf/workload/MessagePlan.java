@@ -1,0 +1,76 @@
+package io.epona.perf.workload;
+
+import java.util.List;
+
+/**
+ * Derives a message's destination, priority, partition and group from its sequence number. Producers and consumers use
+ * the same plan, so a consumer can detect misrouted messages. Each attribute advances once per full cycle of the
+ * previous one, so that all combinations occur. Immutable.
+ */
+public final class MessagePlan {
+    private final int destinationCount;
+    private final List<Integer> priorities;
+    private final int parts;
+    private final int groups;
+    private final boolean hasDisconnects;
+
+    /** The plan of a workload. */
+    public MessagePlan(BenchmarkWorkload workload) {
+        destinationCount = workload.destinations().count();
+        priorities = workload.messageSettings().priorities();
+        parts = workload.partitions();
+        groups = workload.messageSettings().groups();
+        hasDisconnects = workload.cutIntervalS() > 0;
+    }
+
+    /** The number of destinations. */
+    public int destinationCount() {
+        return destinationCount;
+    }
+
+    /** Index of the destination. */
+    public int destinationIndex(long sequence) {
+        // The usual case avoids a division, which would be a noticeable part of the cost of a message.
+        return destinationCount == 1 ? 0 : (int) (sequence % destinationCount);
+    }
+
+    /** The index of the priority. Order is guaranteed within a lane, but not across lanes. */
+    public int lane(long sequence) {
+        return priorities.size() == 1 ? 0 : (int) (sequence / destinationCount % priorities.size());
+    }
+
+    /** The number of lanes. */
+    public int lanes() {
+        return priorities.size();
+    }
+
+    /** The JMS priority. */
+    public int priority(long sequence) {
+        return priorities.get(lane(sequence));
+    }
+
+    /** The partition: the index of the destination's consumer whose selector matches the message. */
+    public int part(long sequence) {
+        return (int) (sequence / destinationCount / priorities.size() % parts);
+    }
+
+    /** Whether messages carry a partition property. */
+    public boolean hasParts() {
+        return parts > 1;
+    }
+
+    /** The group number. Call only if {@link #hasGroups} is true. */
+    public int group(long sequence) {
+        return (int) (sequence / destinationCount / priorities.size() / parts % groups);
+    }
+
+    /** Whether consumers get disconnected, so that messages may be redelivered late and to other consumers. */
+    public boolean hasDisconnects() {
+        return hasDisconnects;
+    }
+
+    /** Whether messages carry a group. */
+    public boolean hasGroups() {
+        return groups > 0;
+    }
+}

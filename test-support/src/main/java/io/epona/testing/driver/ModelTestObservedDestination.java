@@ -1,7 +1,0 @@
-package io.epona.testing.driver;
-
-import java.util.Map;
-
-/** A destination as the broker lists it. A topic's counts are the totals of its subscriptions. */
-public record ModelTestObservedDestination(
-        long messages, long inFlight, long delayed, Map<String, String> properties) {}

@@ -1,0 +1,84 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.ModelTestFeature;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The kinds of operations, with their frequencies and the features that they require. */
+enum OperationKind {
+    SEND(30, ProducerSteps::send),
+    SEND_BLOCKED(2, ProducerSteps::sendBlocked, ModelTestFeature.VIRTUAL_TIME),
+    SEND_IN_TRANSACTION(10, ProducerSteps::sendInTransaction),
+    CHURN(4, ProducerSteps::churn, ModelTestFeature.CHURN),
+    CREATE_TEMPORARY(2, ProducerSteps::createTemporary, ModelTestFeature.TEMPORARY_DESTINATIONS),
+    DELETE_TEMPORARY(1, ProducerSteps::deleteTemporary, ModelTestFeature.TEMPORARY_DESTINATIONS),
+    OPEN_CONSUMER(8, CompoundSteps::openConsumer),
+    CLOSE_CONSUMER(4, ConsumerSteps::close),
+    RECEIVE(20, ConsumerSteps::receive),
+    GRANT_CREDIT(6, ConsumerSteps::grantCredit, ModelTestFeature.PREFETCH),
+    GIVE_BACK(3, ConsumerSteps::giveBack, ModelTestFeature.PREFETCH),
+    LOAD(2, ConsumerSteps::load, ModelTestFeature.CONNECTION_CONSUMERS),
+    BROWSE(3, ConsumerSteps::browse),
+    UNSUBSCRIBE(1, ConsumerSteps::unsubscribe, ModelTestFeature.TOPICS),
+    FAN_OUT(2, ConsumerSteps::fanOut, ModelTestFeature.TOPICS, ModelTestFeature.FAN_OUT),
+    COMMIT(14, SettlementSteps::commit),
+    ROLL_BACK(6, SettlementSteps::rollBack),
+    POISON(1, SettlementSteps::poison, ModelTestFeature.DEAD_LETTERS),
+    PREPARE(5, SettlementSteps::prepare, ModelTestFeature.XA),
+    DECIDE(3, SettlementSteps::decide, ModelTestFeature.XA),
+    RECONNECT(1, SettlementSteps::reconnect),
+    CREATE(2, AdminSteps::create),
+    DELETE(2, AdminSteps::delete, ModelTestFeature.DELETION),
+    SET_PROPERTIES(7, AdminSteps::setProperties),
+    PURGE(1, AdminSteps::purge, ModelTestFeature.SWEEPS),
+    MOVE(3, AdminSteps::move, ModelTestFeature.SWEEPS),
+    RESCHEDULE(2, AdminSteps::reschedule, ModelTestFeature.SWEEPS),
+    BROWSE_SUBSCRIPTION(2, SubscriptionSteps::browse, ModelTestFeature.TOPICS),
+    PURGE_SUBSCRIPTION(2, SubscriptionSteps::purge, ModelTestFeature.TOPICS, ModelTestFeature.SWEEPS),
+    DELETE_SUBSCRIPTION(1, SubscriptionSteps::delete, ModelTestFeature.TOPICS, ModelTestFeature.DELETION),
+    SCHEDULE(2, AdminSteps::schedule, ModelTestFeature.SCHEDULES),
+    INSPECT(1, AdminSteps::inspect),
+    REPLAY(3, HistorySteps::replay, ModelTestFeature.HISTORY),
+    SEEK(3, HistorySteps::seek, ModelTestFeature.HISTORY, ModelTestFeature.TOPICS),
+    SUBSCRIBE_IN_THE_PAST(3, HistorySteps::subscribe, ModelTestFeature.HISTORY, ModelTestFeature.TOPICS),
+    SEARCH(1, HistorySteps::search, ModelTestFeature.HISTORY),
+    SHARE_SUBSCRIPTION(
+            2,
+            CompoundSteps::shareSubscription,
+            ModelTestFeature.VIRTUAL_TIME,
+            ModelTestFeature.TOPICS,
+            ModelTestFeature.WILDCARDS),
+    OUTGROW_RETENTION(
+            2,
+            CompoundSteps::outgrowRetention,
+            ModelTestFeature.VIRTUAL_TIME,
+            ModelTestFeature.TOPICS,
+            ModelTestFeature.HISTORY),
+    OUTLAST_OTHER_TRAFFIC(2, CompoundSteps::outlastOtherTraffic, ModelTestFeature.HISTORY, ModelTestFeature.CHURN),
+    PASS_TIME(6, FaultSteps::passTime, ModelTestFeature.VIRTUAL_TIME),
+    STEP_CLOCK(1, FaultSteps::stepClock, ModelTestFeature.VIRTUAL_TIME, ModelTestFeature.CLOCK_JUMPS),
+    RESTART(3, FaultSteps::restart, ModelTestFeature.RESTARTS),
+    DROP_SOCKET(2, FaultSteps::dropSocket, ModelTestFeature.CLIENT_FAILURES),
+    LOSE_CLIENT(1, FaultSteps::loseClient, ModelTestFeature.CLIENT_FAILURES),
+    FILL_DISK(1, FaultSteps::fillDisk, ModelTestFeature.FULL_DISK);
+
+    private final int weight;
+    private final Consumer<RunContext> step;
+    private final List<ModelTestFeature> needs;
+
+    OperationKind(int weight, Consumer<RunContext> step, ModelTestFeature... needs) {
+        this.weight = weight;
+        this.step = step;
+        this.needs = List.of(needs);
+    }
+
+    /** 0 if it cannot be done with these features. */
+    int weight(Set<ModelTestFeature> features) {
+        return features.containsAll(needs) ? weight : 0;
+    }
+
+    void apply(RunContext run) {
+        step.accept(run);
+    }
+}
