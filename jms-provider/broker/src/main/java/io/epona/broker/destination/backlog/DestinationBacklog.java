@@ -102,7 +102,7 @@ public final class DestinationBacklog {
         }
     }
 
-    /** Finds the oldest message, if any; the owner's {@link BacklogIndex#entries} then identify it. */
+    /** Finds the oldest message, if any; the owner's {@link BacklogIndex#view} then identify it. */
     public boolean findOldest() {
         while (candidates != null && candidates.size() > 0) {
             if (findFirst(candidates)) {
