@@ -28,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained history survives an export and import, also where only the configuration retains it. */
 class ExportedHistoryTest {
@@ -82,8 +84,9 @@ class ExportedHistoryTest {
         }
     }
 
-    @Test
-    void shouldRejectAReplayFromBeforeTheExportedHistory() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRejectAReplayFromBeforeTheExportedHistory(boolean isSelected) throws Exception {
         Path source = directory.resolve("source");
         Path target = directory.resolve("target");
         try (EponaBroker broker = start(source);
@@ -97,13 +100,50 @@ class ExportedHistoryTest {
             admin.setQueueProperties("busy", false, Map.of("retentionMs", "1d"));
         }
 
-        CliRun export = CliRun.run("", "journal", "export", source.toString());
+        CliRun export = isSelected
+                ? CliRun.run("", "journal", "export", source.toString(), "--queue", "busy")
+                : CliRun.run("", "journal", "export", source.toString());
         CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString());
 
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             JMSException e = assertThrows(
                     JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
+            assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
+        }
+    }
+
+    @Test
+    void shouldExportTheGapsOfOnlyTheSelectedTopics() throws Exception {
+        Path source = directory.resolve("source");
+        Path target = directory.resolve("target");
+        try (EponaBroker broker = start(source);
+                JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            for (String topic : List.of("news", "other")) {
+                context.createConsumer(context.createTopic(topic));
+                context.createProducer().send(context.createTopic(topic), "not journaled");
+            }
+        }
+
+        CliRun export = CliRun.run("", "journal", "export", source.toString(), "--topic", "news");
+        String file = String.join("\n", export.out());
+
+        assertEquals(
+                1, file.lines().filter(line -> line.contains("\"producer\"")).count(), file);
+        // The second import finds a journal that is not new.
+        for (int i = 0; i < 2; i++) {
+            CliRun imported = CliRun.run(file, "journal", "import", target.toString());
+            assertEquals(0, imported.exitCode(), imported::toString);
+        }
+        try (EponaBroker broker = start(target);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            CliRun online =
+                    CliRun.run(file, "journal", "import", "--url", broker.uri().toString());
+            assertEquals(0, online.exitCode(), online::toString);
+            admin.setTopicProperties("news", false, Map.of("retentionMs", "1d"));
+            admin.createQueue("copies");
+            Replay replay = Replay.ofTopic("news", Instant.EPOCH, "copies");
+            JMSException e = assertThrows(JMSException.class, () -> admin.replay(replay, count -> {}));
             assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
         }
     }

@@ -4,6 +4,7 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.transaction.xa.XaOutcomeTable;
 import io.epona.protocol.BranchXid;
@@ -68,17 +69,30 @@ public final class ExportedBrokerState {
         // These are exported by name, because an import assigns new numbers.
         state.schedules().all().forEach(schedule -> ids.remove(schedule.number()));
         ids.removeIf(SubscriptionCatchUpProgress::isProducer);
-        for (long id : ids) {
-            producers.add(new ExportedProducer(
-                    id,
-                    state.duplicateDetector().lastSequence(id),
-                    state.duplicateDetector().rejections(id)));
-        }
+        ids.forEach(id -> addProducer(state, id));
         for (MessageQueue queue : state.destinations().durableQueues()) {
             for (Object holder : queue.awaitedHolders().all()) {
                 consumers.add(new AttachedConsumer((ConnectionId) holder, QueueReference.of(queue)));
             }
         }
+    }
+
+    /** Adds the history gaps of the selected destinations. {@link #addClients} includes those of all. */
+    void addHistoryGaps(BrokerState state) {
+        state.history().archive().all().forEach(state.history().gaps()::noteTruncation);
+        for (DestinationUri uri : definitions.destinations().keySet()) {
+            long id = HistoryGaps.producerOf(uri.isQueue(), uri.name());
+            if (state.duplicateDetector().lastSequence(id) != 0) {
+                addProducer(state, id);
+            }
+        }
+    }
+
+    private void addProducer(BrokerState state, long id) {
+        producers.add(new ExportedProducer(
+                id,
+                state.duplicateDetector().lastSequence(id),
+                state.duplicateDetector().rejections(id)));
     }
 
     /** Validates and adds an entry. */

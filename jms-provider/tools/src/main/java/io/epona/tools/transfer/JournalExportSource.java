@@ -80,6 +80,8 @@ public final class JournalExportSource {
         ExportedBrokerState exported = new ExportedBrokerState(state, isSelected);
         if (withClients) {
             exported.addClients(state);
+        } else {
+            exported.addHistoryGaps(state);
         }
         return exported;
     }

@@ -37,7 +37,8 @@ public final class HistoryGaps {
         return FIRST_PRODUCER + (isQueue ? PRODUCER_RANGE : 0) + (hash >>> Byte.SIZE);
     }
 
-    private static long producerOf(boolean isQueue, String name) {
+    /** The id under which the gap of a destination is journaled. */
+    public static long producerOf(boolean isQueue, String name) {
         return producerOf(isQueue, name.getBytes(StandardCharsets.UTF_8));
     }
 
