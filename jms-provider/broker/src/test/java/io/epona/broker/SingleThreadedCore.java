@@ -12,6 +12,7 @@ import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
 import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.agrona.MutableDirectBuffer;
 
 /** A core in memory on the test's thread, with sockets and a clock that fail on demand. Timers run as the test passes time. */
@@ -47,6 +49,11 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
     }
 
     public SingleThreadedCore(DestinationSettings destinations) throws Exception {
+        this(destinations, UnaryOperator.identity());
+    }
+
+    /** @param faults wraps the journal */
+    public SingleThreadedCore(DestinationSettings destinations, UnaryOperator<Journal> faults) throws Exception {
         CoreSettings settings = new CoreSettings(
                 Limits.defaults(),
                 CoreSettings.DEFAULT_GRACE_MS,
@@ -55,7 +62,7 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
                 destinations,
                 Users.none(),
                 CoreSettings.XaSettings.DEFAULT);
-        core = new BrokerCore(settings, recovery -> new VolatileJournal(this), this, this::time);
+        core = new BrokerCore(settings, recovery -> faults.apply(new VolatileJournal(this)), this, this::time);
         core.start();
     }
 

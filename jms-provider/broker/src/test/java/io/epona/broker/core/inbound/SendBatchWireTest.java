@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.SingleThreadedCore;
 import io.epona.broker.WireClient;
+import io.epona.broker.settings.DestinationSettings;
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
@@ -15,6 +17,9 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.SendBatchEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendRejectedDecoder;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,10 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SendBatchWireTest {
     private SingleThreadedCore core;
     private SingleThreadedCore.Socket producer;
+    private long checksUntilFull = Long.MAX_VALUE;
 
     @BeforeEach
     void sendFirst() throws Exception {
-        core = new SingleThreadedCore();
+        core = new SingleThreadedCore(DestinationSettings.DEFAULT, this::fillingUp);
         producer = core.connect("");
         producer.client().send(1, 1, false, "q", "one");
         producer.take();
@@ -88,6 +94,39 @@ class SendBatchWireTest {
 
         assertEquals(excess > 0, producer.isClosed());
         assertEquals(excess > 0 ? List.of("one") : List.of("one", "two", body), stored());
+    }
+
+    /** The journal's writer may report a full disk between any two checks of the event loop. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void shouldStoreOrRejectEachMessageIfTheDiskFillsMeanwhile(int checks) throws Exception {
+        List<String> bodies = List.of("one", "two", "three", "four");
+        checksUntilFull = checks;
+
+        send(batch(2, "two", "three", "four"));
+
+        List<String> accepted = new ArrayList<>(bodies);
+        MessageHeaderDecoder header = new MessageHeaderDecoder();
+        for (NioBuffer frame : producer.take()) {
+            if (header.wrap(frame, 0).templateId() == SendRejectedDecoder.TEMPLATE_ID) {
+                long sequence = new SendRejectedDecoder()
+                        .wrapAndApplyHeader(frame, 0, header)
+                        .sequence();
+                // Sequence 0 only asks the client to wait for confirmations.
+                if (sequence > 0) {
+                    accepted.remove(bodies.get((int) sequence - 1));
+                }
+            }
+        }
+        checksUntilFull = Long.MAX_VALUE;
+        assertEquals(accepted, stored());
+    }
+
+    private Journal fillingUp(Journal journal) {
+        InvocationHandler handler = (proxy, method, arguments) ->
+                method.getName().equals("isFull") ? checksUntilFull-- <= 0 : method.invoke(journal, arguments);
+        return (Journal)
+                Proxy.newProxyInstance(Journal.class.getClassLoader(), new Class<?>[] {Journal.class}, handler);
     }
 
     private static byte[] batch(long sequence, String... bodies) {
