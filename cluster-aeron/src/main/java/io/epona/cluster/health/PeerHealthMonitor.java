@@ -39,7 +39,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     private final FormatVersionNegotiator formats;
     private final ClusterWarningLogger warnings = new ClusterWarningLogger();
     private final ClockOffsetMonitor clockOffset = new ClockOffsetMonitor();
-    private final ChangedConditionLogger trouble = new ChangedConditionLogger();
+    private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private volatile ClusterNodeHealth health = ClusterNodeHealth.UNKNOWN;
     private volatile String alarm = "";
     private volatile boolean isClosed;
@@ -100,9 +100,9 @@ public final class PeerHealthMonitor implements AutoCloseable {
         while (!isClosed) {
             try {
                 round();
-                trouble.end();
+                failureLogger.end();
             } catch (IOException | RuntimeException e) {
-                if (!isClosed && trouble.isDue(e.toString())) {
+                if (!isClosed && failureLogger.isDue(e.toString())) {
                     LOGGER.warn("state of this node is not known: cause={}", e.toString());
                 }
             }

@@ -55,7 +55,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     private final Runnable onElected;
     private final ReplicaCorruptionScanner scanner;
     private final Thread thread = new Thread(this::run, "epona-agreement");
-    private final ChangedConditionLogger obstacle = new ChangedConditionLogger();
+    private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private RaftSnapshotPolicy snapshotPolicy;
     private long leadingTerm = AeronNodeLifecycle.NOT_LEADER;
     private long syncedLogPosition;
@@ -279,12 +279,12 @@ public final class ClusterMembershipRunner implements AutoCloseable {
             next.start();
             node = next;
             hasStarted = true;
-            obstacle.end();
+            failureLogger.end();
             return true;
         } catch (IOException e) {
             if (!hasStarted && directory.usableSpace() >= settings.diskReserve()) {
                 throw e;
-            } else if (obstacle.isDue(String.valueOf(e.getMessage()))) {
+            } else if (failureLogger.isDue(String.valueOf(e.getMessage()))) {
                 LOGGER.warn("Aeron cannot start, and is tried again: cause={}", e.getMessage());
             }
             return false;

@@ -62,7 +62,7 @@ final class Resync {
     private final BooleanSupplier isClosed;
     private final long heartbeatTimeoutNs;
     private final long startNs = System.nanoTime();
-    private final ChangedConditionLogger obstacle = new ChangedConditionLogger();
+    private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private final Map<Integer, Integer> failuresBySource = new HashMap<>();
     private long progressNs;
     private boolean isInspected;
@@ -324,7 +324,7 @@ final class Resync {
     }
 
     private void logObstacle(NodeStatusReport source, IOException cause) {
-        if (!isClosed.getAsBoolean() && obstacle.isDue(source.node() + " " + cause.getMessage())) {
+        if (!isClosed.getAsBoolean() && failureLogger.isDue(source.node() + " " + cause.getMessage())) {
             LOGGER.warn(
                     "resync fails, and is tried again: from={} cause={}", source.node(), FileErrors.describe(cause));
         }

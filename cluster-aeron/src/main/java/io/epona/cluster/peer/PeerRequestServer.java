@@ -69,7 +69,7 @@ public final class PeerRequestServer implements AutoCloseable {
     private final ServerSocket server;
     private final ClusterSocketFactory sockets;
     private final Node node;
-    private final ChangedConditionLogger stranger = new ChangedConditionLogger();
+    private final ChangedConditionLogger rejectionLogger = new ChangedConditionLogger();
     private final Set<Socket> callers = ConcurrentHashMap.newKeySet();
 
     /** The node that is asked. Any thread. */
@@ -147,7 +147,7 @@ public final class PeerRequestServer implements AutoCloseable {
                 serve(caller, caller, in);
             }
         } catch (SSLException | ProtocolException e) {
-            if (stranger.isDue(caller.getInetAddress().toString())) {
+            if (rejectionLogger.isDue(caller.getInetAddress().toString())) {
                 LOGGER.warn(
                         "connection from another node fails: address={} cause={}",
                         caller.getInetAddress(),

@@ -72,8 +72,8 @@ public final class ReplayRequestHandler {
 
     /** A replay's cached cursor, with the source and selector for which it is valid. */
     private record ReplayCursor(PermissionScope source, String selector, MessageHistoryReader historyReader) {
-        boolean isFor(ReplayParameters wanted) {
-            return source.equals(wanted.source()) && selector.equals(wanted.selector());
+        boolean isFor(ReplayParameters parameters) {
+            return source.equals(parameters.source()) && selector.equals(parameters.selector());
         }
     }
 
@@ -93,39 +93,39 @@ public final class ReplayRequestHandler {
      * @param nameText under which the replay can be resumed; empty for none
      * @param isToBeForgotten whether only to release the name
      */
-    public void replay(AdminRequest request, ReplayParameters wanted, String nameText, boolean isToBeForgotten)
+    public void replay(AdminRequest request, ReplayParameters parameters, String nameText, boolean isToBeForgotten)
             throws RequestRejectedException {
-        MessageSelector selector = request.get(() -> validate(request, wanted));
-        ResumableReplayName name = new ResumableReplayName(state, wanted, nameText);
+        MessageSelector selector = request.get(() -> validate(request, parameters));
+        ResumableReplayName name = new ResumableReplayName(state, parameters, nameText);
         if (isToBeForgotten) {
-            name.forget(wanted.replay());
-            request.respondWhenDurable(BulkResult.ofHistory(0, wanted.replay(), 0, true));
-        } else if (wanted.replay() != 0) {
+            name.forget(parameters.replay());
+            request.respondWhenDurable(BulkResult.ofHistory(0, parameters.replay(), 0, true));
+        } else if (parameters.replay() != 0) {
             name.keep();
-            advance(request, wanted, selector);
+            advance(request, parameters, selector);
         } else if (isKnown(name.replay())) {
             request.respondWhenDurable(BulkResult.ofHistory(1, name.replay(), 0, false));
         } else {
-            begin(request, wanted, selector, name);
+            begin(request, parameters, selector, name);
         }
     }
 
-    private MessageSelector validate(AdminRequest request, ReplayParameters wanted) throws RequestRejectedException {
-        request.authorizer().require(Permission.ADMINISTER, wanted.source());
-        request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(wanted.target()));
-        MessageSelector selector = SelectorTextParser.parse(wanted.selector());
-        requireDestinations(wanted);
+    private MessageSelector validate(AdminRequest request, ReplayParameters parameters) throws RequestRejectedException {
+        request.authorizer().require(Permission.ADMINISTER, parameters.source());
+        request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(parameters.target()));
+        MessageSelector selector = SelectorTextParser.parse(parameters.selector());
+        requireDestinations(parameters);
         return selector;
     }
 
-    private void requireDestinations(ReplayParameters wanted) throws RequestRejectedException {
-        String name = wanted.source().name();
-        boolean isTopic = wanted.source().kind() == PermissionScope.Kind.TOPIC;
-        if (TemporaryDestinations.isTemporary(name) || TemporaryDestinations.isTemporary(wanted.target())) {
+    private void requireDestinations(ReplayParameters parameters) throws RequestRejectedException {
+        String name = parameters.source().name();
+        boolean isTopic = parameters.source().kind() == PermissionScope.Kind.TOPIC;
+        if (TemporaryDestinations.isTemporary(name) || TemporaryDestinations.isTemporary(parameters.target())) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
-                    "temporary destinations do not support replay: source=" + wanted.source() + " target="
-                            + wanted.target());
+                    "temporary destinations do not support replay: source=" + parameters.source() + " target="
+                            + parameters.target());
         }
         if (isTopic && NamePattern.isPattern(name)) {
             throw new RequestRejectedException(
@@ -136,9 +136,9 @@ public final class ReplayRequestHandler {
                 : state.destinations().findQueue(name) != null;
         if (!isKnown) {
             throw new RequestRejectedException(
-                    ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + wanted.source());
+                    ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + parameters.source());
         }
-        DestinationAdminHandler.requireQueue(state.destinations(), wanted.target());
+        DestinationAdminHandler.requireQueue(state.destinations(), parameters.target());
     }
 
     private boolean isKnown(long replay) {
@@ -147,28 +147,28 @@ public final class ReplayRequestHandler {
     }
 
     private void begin(
-            AdminRequest request, ReplayParameters wanted, MessageSelector selector, ResumableReplayName name)
+            AdminRequest request, ReplayParameters parameters, MessageSelector selector, ResumableReplayName name)
             throws RequestRejectedException {
         long nowMs = clock.time();
         if (!isDurable) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
-        requirePast("from", wanted.fromMs(), nowMs);
-        requirePast("to", wanted.toMs(), nowMs);
-        if (wanted.toMs() != 0 && wanted.toMs() <= wanted.fromMs()) {
+        requirePast("from", parameters.fromMs(), nowMs);
+        requirePast("to", parameters.toMs(), nowMs);
+        if (parameters.toMs() != 0 && parameters.toMs() <= parameters.fromMs()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
-                    "replay ends before it begins: from=" + text(wanted.fromMs()) + " to=" + text(wanted.toMs()));
+                    "replay ends before it begins: from=" + text(parameters.fromMs()) + " to=" + text(parameters.toMs()));
         }
-        MessageAges ages = state.destinations().sendDestinations().ages();
+        MessageAges ages = state.ages();
         // Sequence 0 stands for an unknown producer.
-        long after = Math.max(1, ages.lastNumberBefore(wanted.fromMs()));
-        MessageHistoryReader.requireComplete(state.history(), source(wanted), after);
-        MessageHistoryReader history = open(wanted, selector, after);
+        long after = Math.max(1, ages.lastNumberBefore(parameters.fromMs()));
+        MessageHistoryReader.requireComplete(state.history(), source(parameters), after);
+        MessageHistoryReader history = open(parameters, selector, after);
         DuplicateSendDetector producers = state.duplicateDetector();
         long replay = state.router().takeNumber();
-        cursors.put(replay, new ReplayCursor(wanted.source(), wanted.selector(), history));
-        long last = wanted.toMs() == 0 ? replay : ages.lastNumberBefore(wanted.toMs());
+        cursors.put(replay, new ReplayCursor(parameters.source(), parameters.selector(), history));
+        long last = parameters.toMs() == 0 ? replay : ages.lastNumberBefore(parameters.toMs());
         note(replay, after);
         note(endOf(replay), Math.min(replay, last));
         producers.abandon(replay);
@@ -178,11 +178,11 @@ public final class ReplayRequestHandler {
                 .audit(
                         "replayed",
                         "destination",
-                        wanted.source(),
+                        parameters.source(),
                         "target",
-                        PermissionScope.queue(wanted.target()),
+                        PermissionScope.queue(parameters.target()),
                         "from",
-                        text(wanted.fromMs()),
+                        text(parameters.fromMs()),
                         "replay",
                         replay);
         request.respondWhenDurable(BulkResult.ofHistory(0, replay, after, false));
@@ -200,26 +200,26 @@ public final class ReplayRequestHandler {
         return Instant.ofEpochMilli(timeMs).toString();
     }
 
-    private MessageHistoryReader open(ReplayParameters wanted, MessageSelector selector, long after)
+    private MessageHistoryReader open(ReplayParameters parameters, MessageSelector selector, long after)
             throws RequestRejectedException {
-        SendDestination source = source(wanted);
+        SendDestination source = source(parameters);
         MessageHistoryReader.requireRetained(state.history(), source, after);
         return new MessageHistoryReader(log, state.history(), source, selector, after);
     }
 
-    private SendDestination source(ReplayParameters wanted) throws RequestRejectedException {
-        return state.destinations().target(wanted.source().name(), isOfQueue(wanted), DestinationAuthorizer.BROKER);
+    private SendDestination source(ReplayParameters parameters) throws RequestRejectedException {
+        return state.destinations().target(parameters.source().name(), isOfQueue(parameters), DestinationAuthorizer.BROKER);
     }
 
-    private static boolean isOfQueue(ReplayParameters wanted) {
-        return wanted.source().kind() == PermissionScope.Kind.QUEUE;
+    private static boolean isOfQueue(ReplayParameters parameters) {
+        return parameters.source().kind() == PermissionScope.Kind.QUEUE;
     }
 
     /** Rejects a replay whose source was deleted since it began, even if there is another of that name. */
-    void requireSource(ReplayParameters wanted) throws RequestRejectedException {
-        if (state.history().deletedUpTo(isOfQueue(wanted), wanted.source().name()) > wanted.replay()) {
+    void requireSource(ReplayParameters parameters) throws RequestRejectedException {
+        if (state.history().deletedUpTo(isOfQueue(parameters), parameters.source().name()) > parameters.replay()) {
             throw new RequestRejectedException(
-                    ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + wanted.source());
+                    ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + parameters.source());
         }
     }
 
@@ -244,17 +244,17 @@ public final class ReplayRequestHandler {
         state.duplicateDetector().advance(producer, sequence, state.effects().lastPosition());
     }
 
-    private void advance(AdminRequest request, ReplayParameters wanted, MessageSelector selector)
+    private void advance(AdminRequest request, ReplayParameters parameters, MessageSelector selector)
             throws RequestRejectedException {
         DuplicateSendDetector producers = state.duplicateDetector();
-        long replayed = producers.lastSequence(wanted.replay());
-        long last = producers.lastSequence(endOf(wanted.replay()));
-        if (!isKnown(wanted.replay())) {
+        long replayed = producers.lastSequence(parameters.replay());
+        long last = producers.lastSequence(endOf(parameters.replay()));
+        if (!isKnown(parameters.replay())) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
-                    "no such replay, or it has expired; start a new one: replay=" + wanted.replay());
+                    "no such replay, or it has expired; start a new one: replay=" + parameters.replay());
         }
-        HistoryReplayStep former = steps.remove(wanted.replay());
+        HistoryReplayStep former = steps.remove(parameters.replay());
         if (former != null) {
             former.supersede();
         }
@@ -262,31 +262,31 @@ public final class ReplayRequestHandler {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
         }
-        producers.abandon(wanted.replay());
-        producers.abandon(endOf(wanted.replay()));
-        ReplayCursor cursor = cursors.remove(wanted.replay());
-        long after = Math.max(replayed, wanted.after());
+        producers.abandon(parameters.replay());
+        producers.abandon(endOf(parameters.replay()));
+        ReplayCursor cursor = cursors.remove(parameters.replay());
+        long after = Math.max(replayed, parameters.after());
         if (after >= last) {
             if (cursor != null) {
                 cursor.historyReader().close();
             }
-            request.respondWhenDurable(BulkResult.ofHistory(0, wanted.replay(), after, true));
+            request.respondWhenDurable(BulkResult.ofHistory(0, parameters.replay(), after, true));
             return;
         }
-        requireSource(wanted);
+        requireSource(parameters);
         MessageHistoryReader history =
-                cursor != null && cursor.isFor(wanted) ? cursor.historyReader() : open(wanted, selector, after);
-        HistoryReplayStep step = new HistoryReplayStep(state, throttle, loop, this, request, wanted, history, last);
-        steps.put(wanted.replay(), step);
+                cursor != null && cursor.isFor(parameters) ? cursor.historyReader() : open(parameters, selector, after);
+        HistoryReplayStep step = new HistoryReplayStep(state, throttle, loop, this, request, parameters, history, last);
+        steps.put(parameters.replay(), step);
         step.schedule();
     }
 
     /** Responds to the client when a step has finished its share. */
-    void onDone(AdminRequest request, ReplayParameters wanted, long count, MessageHistoryReader history) {
+    void onDone(AdminRequest request, ReplayParameters parameters, long count, MessageHistoryReader history) {
         if (!history.isAtEnd()) {
-            cursors.put(wanted.replay(), new ReplayCursor(wanted.source(), wanted.selector(), history));
+            cursors.put(parameters.replay(), new ReplayCursor(parameters.source(), parameters.selector(), history));
         }
-        request.respondWhenDurable(BulkResult.ofHistory(count, wanted.replay(), history.number(), history.isAtEnd()));
+        request.respondWhenDurable(BulkResult.ofHistory(count, parameters.replay(), history.number(), history.isAtEnd()));
     }
 
     /** Unregisters a finished or failed step. */

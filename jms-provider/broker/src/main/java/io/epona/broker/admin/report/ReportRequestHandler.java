@@ -78,7 +78,7 @@ public final class ReportRequestHandler {
                         state.router(),
                         journal,
                         state.history(),
-                        state.destinations().sendDestinations().ages(),
+                        state.ages(),
                         isDurable));
         byName.put("historyStart", new HistoryStartReport(state.destinations(), state.history()));
         byName.put(

@@ -152,9 +152,9 @@ public final class XaBranchCompleter {
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             return XaBranchResult.OK;
         }
-        XaBranchResult obstacle = checkPreconditions(branch, parts);
-        if (obstacle != null) {
-            return obstacle;
+        XaBranchResult rejection = checkPreconditions(branch, parts);
+        if (rejection != null) {
+            return rejection;
         } else if (branch.work().isEmpty()) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.READ_ONLY;
@@ -214,9 +214,9 @@ public final class XaBranchCompleter {
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             return XaBranchResult.protocol("branch is prepared: xid=" + branch.xid());
         }
-        XaBranchResult obstacle = checkPreconditions(branch, parts);
-        if (obstacle != null) {
-            return obstacle;
+        XaBranchResult rejection = checkPreconditions(branch, parts);
+        if (rejection != null) {
+            return rejection;
         } else if (branch.work().isEmpty()) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.OK;
