@@ -161,6 +161,7 @@
         <field name="session" id="2" type="uint32" />
         <field name="producerId" id="3" type="int64" />
         <field name="sendTimeoutMs" id="4" type="uint32" sinceVersion="10" />
+        <field name="earlierRunTo" id="5" type="int64" sinceVersion="16" />
     </sbe:message>
     <sbe:message name="SessionOpened" id="11">
         <field name="request" id="1" type="uint32" />

@@ -126,7 +126,11 @@ class LostProducerTest {
                     .product("test");
             say(hello.encodedLength());
             OpenSessionEncoder session = new OpenSessionEncoder();
-            session.wrapAndApplyHeader(out, 0, header).request(1).session(1).producerId(PRODUCER);
+            session.wrapAndApplyHeader(out, 0, header)
+                    .request(1)
+                    .session(1)
+                    .producerId(PRODUCER)
+                    .earlierRunTo(0);
             say(session.encodedLength());
             long deadlineNs = System.nanoTime() + TIMEOUT_NS;
             while (lastSequence < 0) {

@@ -115,7 +115,8 @@ public final class WireClient implements AutoCloseable {
         frame.wrapAndApplyHeader(buffer, 0, header)
                 .request(session)
                 .session(session)
-                .producerId(producerId);
+                .producerId(producerId)
+                .earlierRunTo(0);
         return write(frame.encodedLength());
     }
 
@@ -125,7 +126,8 @@ public final class WireClient implements AutoCloseable {
                 .request(session)
                 .session(session)
                 .producerId(producerId)
-                .sendTimeoutMs(sendTimeoutMs);
+                .sendTimeoutMs(sendTimeoutMs)
+                .earlierRunTo(0);
         return write(frame.encodedLength());
     }
 

@@ -240,7 +240,7 @@ public final class BrokerConnection {
     }
 
     /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.destination.flow.BlockedSendQueue#begin} */
-    public void openSession(long request, int number, long producerId, long sendTimeoutMs)
+    public void openSession(long request, int number, long producerId, long sendTimeoutMs, long earlierRunTo)
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
@@ -256,6 +256,7 @@ public final class BrokerConnection {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
         }
+        session.sendPipeline().setEarlierRunTo(earlierRunTo);
         session.open(request, generation(), sendTimeoutMs);
     }
 

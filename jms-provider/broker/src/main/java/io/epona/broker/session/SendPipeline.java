@@ -59,6 +59,9 @@ public final class SendPipeline {
     /** The destination of the previous send, already authorized; null if there is none. */
     private SendDestination lastDestination;
 
+    /** The last sequence that the client may have sent to an earlier run of the broker. */
+    private long earlierRunTo;
+
     SendPipeline(
             SendingConnectionIdentity sender,
             ConnectionAuthorizer authorizer,
@@ -85,6 +88,10 @@ public final class SendPipeline {
         this.statistics = statistics;
         this.throttle = flow.throttle();
         this.backpressure = flow.backpressure();
+    }
+
+    void setEarlierRunTo(long sequence) {
+        earlierRunTo = sequence;
     }
 
     /**
@@ -122,7 +129,7 @@ public final class SendPipeline {
                 || lastDestination == null
                 || lastDestination.sendGate() != null
                 || !blocked.isEmpty()
-                || mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)
+                || mode == SendMode.CONFIRMED && (sequence <= earlierRunTo || confirmer.isDuplicate(sequence))
                 || throttle.isDiskFull()) {
             return false;
         }
@@ -242,7 +249,9 @@ public final class SendPipeline {
             long before = effects.lastPosition();
             long last = sequence + (to - from) - 1;
             ProducerSequence origin = new ProducerSequence(confirmer.producerId(), sequence);
-            boolean areStored = router.publishAll(destination, messages, from, to, sender, origin, true);
+            boolean areStored = sequence <= earlierRunTo
+                    ? router.publishResent(destination, messages.get(from), sender, origin)
+                    : router.publishAll(destination, messages, from, to, sender, origin, true);
             backpressure.onAccepted(credit, router.lastQueues(destination), length);
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, length, to - from);

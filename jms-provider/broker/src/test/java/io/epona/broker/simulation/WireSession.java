@@ -82,6 +82,7 @@ final class WireSession {
                         .session(number())
                         .producerId(producerId)
                         .sendTimeoutMs(SEND_TIMEOUT_MS)
+                        .earlierRunTo(0)
                         .limit())
                 .accepted();
         credit = new SessionOpenedDecoder()

@@ -33,8 +33,8 @@ final class SessionEventHandler {
             SessionOpener opener) {
         this.lock = lock;
         this.openRequest = openRequest;
-        this.openFrame =
-                SessionRequestEncoder.openSession(openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri));
+        this.openFrame = SessionRequestEncoder.openSession(
+                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::earlierRunTo);
         this.sends = sends;
         this.requests = requests;
         this.opener = opener;

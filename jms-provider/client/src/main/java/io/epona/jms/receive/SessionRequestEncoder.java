@@ -24,6 +24,7 @@ import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Encodes session and consumer frames. Those of the hot path are in {@link FrameWriter}. */
 public final class SessionRequestEncoder {
@@ -38,11 +39,16 @@ public final class SessionRequestEncoder {
 
     private SessionRequestEncoder() {}
 
-    /** @param sendTimeoutMs how long the broker may hold a send under backpressure; 0 for no limit */
-    public static OutgoingFrame openSession(int request, int session, long producerId, int sendTimeoutMs) {
+    /**
+     * @param sendTimeoutMs how long the broker may hold a send under backpressure; 0 for no limit
+     * @param earlierRunTo the last sequence written to an earlier run of the broker; read each time the frame is written
+     */
+    public static OutgoingFrame openSession(
+            int request, int session, long producerId, int sendTimeoutMs, LongSupplier earlierRunTo) {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             OpenSessionEncoder open = new OpenSessionEncoder().wrapAndApplyHeader(buffer, offset, header);
             open.request(request).session(session).producerId(producerId).sendTimeoutMs(sendTimeoutMs);
+            open.earlierRunTo(earlierRunTo.getAsLong());
             return Protocol.HEADER_LENGTH + open.encodedLength();
         });
     }

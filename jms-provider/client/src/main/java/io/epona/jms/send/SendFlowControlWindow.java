@@ -57,6 +57,8 @@ public final class SendFlowControlWindow {
 
     /** The highest sequence that may have reached a broker. */
     private long writtenTo;
+
+    private long earlierRunTo;
     /** The shortest time for which one of this session's brokers remembers a lost producer. */
     private long retentionMs = Long.MAX_VALUE;
 
@@ -244,6 +246,12 @@ public final class SendFlowControlWindow {
      */
     public void onBrokerRestarted() {
         log.voidNonPersistentTo(writtenTo);
+        earlierRunTo = writtenTo;
+    }
+
+    /** The last sequence that an earlier run of the broker may have received. */
+    public long earlierRunTo() {
+        return earlierRunTo;
     }
 
     public void prepareReplay() {

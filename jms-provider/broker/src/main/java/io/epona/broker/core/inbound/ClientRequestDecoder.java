@@ -115,7 +115,7 @@ public final class ClientRequestDecoder {
             case ConsumerCreditDecoder.TEMPLATE_ID ->
                 addCredit(connection, consumerCredit.wrap(buffer, body, blockLength, version));
             case OpenSessionDecoder.TEMPLATE_ID ->
-                openSession(connection, openSession.wrap(buffer, body, blockLength, version));
+                openSession(connection, openSession.wrap(buffer, body, blockLength, version), blockLength);
             case CloseSessionDecoder.TEMPLATE_ID -> {
                 closeSession.wrap(buffer, body, blockLength, version);
                 connection.closeSession(closeSession.request(), (int) closeSession.session());
@@ -153,14 +153,16 @@ public final class ClientRequestDecoder {
         }
     }
 
-    private void openSession(BrokerConnection connection, OpenSessionDecoder frame) {
+    private void openSession(BrokerConnection connection, OpenSessionDecoder frame, int blockLength) {
         long sendTimeoutMs = frame.sendTimeoutMs();
+        long earlierRunTo = blockLength < OpenSessionDecoder.BLOCK_LENGTH ? 0 : frame.earlierRunTo();
         try {
             connection.openSession(
                     frame.request(),
                     (int) frame.session(),
                     nonZero(frame.producerId()),
-                    sendTimeoutMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : sendTimeoutMs);
+                    sendTimeoutMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : sendTimeoutMs,
+                    earlierRunTo);
         } catch (RequestRejectedException e) {
             responses.reject(connection, frame.request(), e);
         }

@@ -210,10 +210,38 @@ public final class SentMessageRouter {
             SendingConnectionIdentity sender,
             ProducerSequence origin,
             boolean endsGroup) {
-        onPublished(sendDestination, 1);
         List<MessageQueue> queues = sendDestination.selected(message, sender, selected);
-        // A subscription that is catching up reads its messages from the journal, even if the retention has ended.
-        boolean isRetained = sendDestination.isRetained() || sendDestination.hasCatchUpSubscription();
+        return publishTo(sendDestination, queues, message, origin, endsGroup);
+    }
+
+    /**
+     * Like {@link #publish}, for a message that an earlier run of the broker may have received. If only non-durable
+     * subscriptions accept it, that run may have delivered it and left no record. They may miss a message in a crash, but
+     * must not get one twice, so it is dropped.
+     */
+    public boolean publishResent(
+            SendDestination destination,
+            StoredMessage message,
+            SendingConnectionIdentity sender,
+            ProducerSequence origin) {
+        List<MessageQueue> queues = destination.selected(message, sender, selected);
+        boolean isDropped = !destination.isQueue() && !isRetained(destination) && !hasDurableQueue(queues);
+        return publishTo(destination, isDropped ? List.of() : queues, message, origin, true);
+    }
+
+    /** A subscription that is catching up reads its messages from the journal, even if the retention has ended. */
+    private static boolean isRetained(SendDestination destination) {
+        return destination.isRetained() || destination.hasCatchUpSubscription();
+    }
+
+    private boolean publishTo(
+            SendDestination sendDestination,
+            List<MessageQueue> queues,
+            StoredMessage message,
+            ProducerSequence origin,
+            boolean endsGroup) {
+        onPublished(sendDestination, 1);
+        boolean isRetained = isRetained(sendDestination);
         if (!isRetained
                 && !sendDestination.isQueue()
                 && sendDestination.number() != 0
