@@ -18,13 +18,10 @@ import io.epona.tools.backup.DataDirectoryRestore;
 import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,16 +87,7 @@ public final class BackupCommand implements Callable<Integer> {
 
     /** Only a warning for a backup that is there already: a job that stops would leave it stale. */
     private void checkOutsideDataDirectory() throws CommandFailedException, IOException {
-        Path existing = directory.toAbsolutePath();
-        while (existing.getParent() != null && !Files.exists(existing)) {
-            existing = existing.getParent();
-        }
-        Path real = existing.toRealPath()
-                .resolve(existing.relativize(directory.toAbsolutePath()))
-                .normalize();
-        Optional<String> problem = Stream.iterate(real.getParent(), Objects::nonNull, Path::getParent)
-                .filter(NewDirectoryCheck::hasJournal)
-                .findFirst()
+        Optional<String> problem = NewDirectoryCheck.findEnclosing(directory, NewDirectoryCheck::hasJournal)
                 .map(data -> "a backup inside a data directory is lost with it, use another place: directory="
                         + directory + " data=" + data);
         String[] content = directory.toFile().list();

@@ -1,13 +1,18 @@
 package io.epona.server.backup;
 
+import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.tools.backup.DataDirectoryRestore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,11 +60,24 @@ public final class RestoreCommand implements Callable<Integer> {
         NewDirectoryCheck.rejectMisread(data);
         BackupProgressPrinter printer = new BackupProgressPrinter(spec.commandLine(), isJson);
         try {
+            rejectInside("a backup", parent -> Files.exists(parent.resolve(DataDirectoryLayout.BACKUP_MANIFEST)));
+            rejectInside("a data directory", NewDirectoryCheck::hasJournal);
             return printer.finish(
                     "restored", DataDirectoryRestore.run(backup, data, printer), Map.of("directory", data.toString()));
         } catch (IOException e) {
             printer.onFailure(e);
             throw e;
+        }
+    }
+
+    private void rejectInside(String kind, Predicate<Path> isOfKind) throws CommandFailedException, IOException {
+        Optional<Path> enclosing = NewDirectoryCheck.findEnclosing(data, isOfKind);
+        if (enclosing.isPresent()) {
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
+                    "data restored inside " + kind + " is lost with it, use another place: data=" + data + " inside="
+                            + enclosing.get(),
+                    null);
         }
     }
 }

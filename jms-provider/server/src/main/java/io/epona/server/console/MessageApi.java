@@ -8,6 +8,7 @@ import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpUserBrokerConnection;
+import io.epona.server.message.BrowsableQueueCheck;
 import io.epona.server.message.DeadLetterRedrive;
 import io.epona.server.message.MessageBodyFormat;
 import io.epona.server.message.MessageDisplayFields;
@@ -45,8 +46,7 @@ final class MessageApi {
         MessagePage page = page(request);
         String selector = selector(request);
         HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
-        // Fails if the queue does not exist, which a browser would create.
-        httpUserBrokerConnection.admin().forEachRow("browsableQueue", queue, row -> {});
+        BrowsableQueueCheck.require(httpUserBrokerConnection.admin(), queue);
         return HttpHandlerResponse.rows(rows -> {
             try (Connection connection = httpUserBrokerConnection.connect();
                     Session session = connection.createSession();

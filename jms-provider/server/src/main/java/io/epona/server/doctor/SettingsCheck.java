@@ -47,7 +47,14 @@ final class SettingsCheck {
         try {
             if (configuration.has(ConfigKey.USERS)) {
                 Path file = Path.of(configuration.text(ConfigKey.USERS));
-                report.addFact(USERS, (long) UsersFile.read(file).size());
+                long count = UsersFile.read(file).size();
+                report.addFact(USERS, count);
+                if (count == 0) {
+                    report.addFinding(
+                            USERS,
+                            "file has no users, so nobody can log in to a broker that starts with it: file=" + file,
+                            "restore the file, or run epona users add");
+                }
                 if (UsersFile.isReadableByOthers(file)) {
                     report.addFinding(
                             USERS,

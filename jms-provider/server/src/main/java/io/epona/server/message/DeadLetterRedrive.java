@@ -30,6 +30,7 @@ public final class DeadLetterRedrive {
 
     /** Blocks until it is done. An empty selector means all. */
     public MessagesHandled run(String queue, String selector) throws JMSException {
+        BrowsableQueueCheck.require(admin, queue);
         List<String> done = new ArrayList<>();
         long count = 0;
         long leftInFlight = 0;

@@ -2,17 +2,32 @@ package io.epona.server.shell;
 
 import io.epona.journal.segment.SegmentHeader;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds evident mistakes in the path of a directory that the broker or a command is about to create. */
 public final class NewDirectoryCheck {
-    /** In this order: a quote, blank or separator at an end; a comment; a variable; a Windows path; a control character. */
-    private static final Pattern MISREAD = Pattern.compile("^[~=\"'`\\p{Pi}\\p{Z}]|[,;\"'`\\p{Pf}\\p{Z}]$"
-            + "|\\s#(?!\\d)|^\\$\\w|\\$[{(A-Z]|\\{\\{|%\\w+%|^[A-Za-z]:|\\\\|[\\p{Cc}\\uFEFF]");
+    private static final List<Misreading> MISREADINGS = List.of(
+            new Misreading("^[\"'`\\p{Pi}]|[\"'`\\p{Pf}]$", "quotes are part of it"),
+            new Misreading("^~", "~ was not expanded"),
+            new Misreading("^[=\\p{Z}]|[,;\\p{Z}]$", "a name begins or ends with a space or a separator"),
+            new Misreading("\\s#(?!\\d)", "a comment is part of it"),
+            new Misreading("^\\$\\w|\\$[{(A-Z]|\\{\\{|%\\w+%", "a variable was not expanded"),
+            new Misreading("^[A-Za-z]:|\\\\", "it has a Windows drive or a backslash"),
+            new Misreading("[\\p{Cc}\\uFEFF]", "it has an invisible character"));
+
+    private record Misreading(Pattern pattern, String reason) {
+        Misreading(String regex, String reason) {
+            this(Pattern.compile(regex), reason);
+        }
+    }
 
     private NewDirectoryCheck() {}
 
@@ -23,9 +38,10 @@ public final class NewDirectoryCheck {
                         missing -> missing.getParent() != null && Files.notExists(missing),
                         Path::getParent)
                 .map(missing -> missing.getFileName().toString())
-                .filter(name -> MISREAD.matcher(name).find())
-                .findFirst()
-                .map(name -> "the path looks misread: name=" + name);
+                .flatMap(name -> MISREADINGS.stream()
+                        .filter(misreading -> misreading.pattern().matcher(name).find())
+                        .map(misreading -> "the path looks misread, because " + misreading.reason() + ": name=" + name))
+                .findFirst();
     }
 
     /** Fails for a {@linkplain #findMisreading misread} path, where nobody would look for what the command writes. */
@@ -37,6 +53,20 @@ public final class NewDirectoryCheck {
                     mistake.get() + " directory=" + directory + "; correct it or, if it is meant so, create it first",
                     null);
         }
+    }
+
+    /** Returns the nearest directory of a kind that contains the path, which need not exist. Follows links. */
+    public static Optional<Path> findEnclosing(Path path, Predicate<Path> isOfKind) throws IOException {
+        Path existing = path.toAbsolutePath();
+        while (existing.getParent() != null && !Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        Path real = existing.toRealPath()
+                .resolve(existing.relativize(path.toAbsolutePath()))
+                .normalize();
+        return Stream.iterate(real.getParent(), Objects::nonNull, Path::getParent)
+                .filter(isOfKind)
+                .findFirst();
     }
 
     /** Whether this is a data directory whose journal has a segment. */

@@ -3,6 +3,7 @@ package io.epona.server.user;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
+import io.epona.protocol.text.TextLineReader;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PasswordReader;
@@ -10,6 +11,7 @@ import io.epona.server.shell.StandardStreams;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Set;
@@ -80,6 +82,7 @@ final class UsersAddCommand implements Callable<Integer> {
             throw new CommandFailedException(CliExitCode.USAGE, e.getMessage(), e);
         }
         String password = password();
+        boolean wasEmpty = isEmpty(file.path());
         file.translatingErrors(() -> {
             ScramVerifier verifier = ScramVerifier.of(password.toCharArray(), iterations);
             if (roles == null) {
@@ -89,7 +92,25 @@ final class UsersAddCommand implements Callable<Integer> {
             }
             return null;
         });
+        if (wasEmpty) {
+            spec.commandLine()
+                    .getErr()
+                    .println("warning: the users file was empty, and now has only this user; if it was emptied by"
+                            + " accident, restore it now, because a running broker locks all other users out: file="
+                            + file.path());
+        }
         return CliExitCode.OK;
+    }
+
+    /** Whether the file exists and is blank, so that a running broker may have users that the file has lost. */
+    private static boolean isEmpty(Path path) {
+        try {
+            return Files.isRegularFile(path)
+                    && TextLineReader.all(path).stream().allMatch(String::isBlank);
+        } catch (IOException | IllegalArgumentException e) {
+            // The edit reports it.
+            return false;
+        }
     }
 
     private String password() throws CommandFailedException, IOException {

@@ -200,6 +200,24 @@ class BackupCommandsTest {
         }
     }
 
+    @Test
+    void shouldSayWhyAPathLooksMisread() {
+        assertUsageError("quotes are part of it", "restore", backup, "--data", directory.resolve("'/tmp/x'"));
+        assertUsageError("a variable was not expanded", "restore", backup, "--data", directory.resolve("$DATA"));
+    }
+
+    @Test
+    void shouldNotRestoreInsideABackupOrADataDirectory() throws Exception {
+        takeBackup();
+        List<Path> before = tree(directory);
+
+        assertUsageError("inside a backup", "restore", backup, "--data", backup.resolve("d"));
+        assertUsageError("inside a data directory", "restore", backup, "--data", directory.resolve("data/sub/d"));
+
+        assertEquals(before, tree(directory));
+        succeed("restore", backup, "--data", backup.resolve("../restored"));
+    }
+
     private static void assertUsageError(String reason, Object... arguments) {
         CliRun refused = run(arguments);
         assertEquals(2, refused.exitCode(), refused::toString);

@@ -64,6 +64,19 @@ class DoctorSystemTest {
     }
 
     @Test
+    void shouldFindAUsersFileWithoutUsers() throws Exception {
+        Path users = Files.createFile(directory.resolve("users.txt"));
+        Path settings = Files.write(
+                directory.resolve("epona.properties"),
+                List.of("data=" + directory.resolve("data"), "port=0", "users=" + users));
+
+        CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
+
+        assertEquals(CliExitCode.INCOMPLETE, doctor.exitCode());
+        assertTrue(line(doctor, "! users file has no users").contains(users.toString()));
+    }
+
+    @Test
     void shouldSuggestARemedyForEachProblem() throws Exception {
         Path journal = Files.createDirectories(directory.resolve("data/journal"));
         Files.write(journal.resolve("00000000000000000000.epj"), new byte[4096]);

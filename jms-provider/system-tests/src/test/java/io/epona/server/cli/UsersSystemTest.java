@@ -63,6 +63,22 @@ class UsersSystemTest {
     }
 
     @Test
+    void shouldWarnOnlyWhenItAddsToAnEmptyFile() throws Exception {
+        String[] add = {"users", "add", "bob", "--file", file};
+        CliRun silent = new CliRun(0, List.of(), List.of());
+        assertEquals(silent, CliRun.run("secret\n", add));
+        assertEquals(silent, CliRun.run("secret\n", add));
+        Files.writeString(Path.of(file), "");
+
+        CliRun warned = CliRun.run("secret\n", add);
+
+        assertEquals(0, warned.exitCode());
+        assertEquals(List.of(), warned.out());
+        assertTrue(warned.err().toString().contains("the users file was empty"), warned::toString);
+        assertTrue(text().startsWith("bob "), file);
+    }
+
+    @Test
     void shouldKeepRolesWhenThePasswordChanges() throws Exception {
         users("add", "ops", "--roles", "admin", "--password-file", right);
         String before = text();

@@ -2,6 +2,7 @@ package io.epona.server.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
@@ -250,6 +251,11 @@ class ConsoleRoutesTest {
                     1, ask(rig, "POST", "/api/messages/return?queue=DLQ.all").get("returned"));
             assertEquals(1, admin.queue("bills").messages());
             assertEquals(0, admin.queue("DLQ.all").messages());
+
+            assertEquals(
+                    404,
+                    rig.ask("POST", "/api/messages/return?queue=DLQ.typo", null).statusCode());
+            assertNull(admin.queue("DLQ.typo"));
         }
     }
 

@@ -1,0 +1,14 @@
+package io.epona.server.message;
+
+import io.epona.jms.admin.EponaAdmin;
+import jakarta.jms.JMSException;
+
+/** Precedes a browser, which would create a queue whose name is mistyped. */
+public final class BrowsableQueueCheck {
+    private BrowsableQueueCheck() {}
+
+    /** Fails if the queue does not exist, or the user may not browse it. */
+    public static void require(EponaAdmin admin, String queue) throws JMSException {
+        admin.forEachRow("browsableQueue", queue, row -> {});
+    }
+}
