@@ -1,7 +1,5 @@
 package io.epona.server.message;
 
-import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -39,7 +37,6 @@ final class MessagesBrowseCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
         long limit = filter.limit();
-        requireQueue(name);
         try (Connection connection = DestinationConnectionOptions.connect(options.broker());
                 Session session = connection.createSession();
                 QueueBrowser browser = session.createBrowser(
@@ -49,16 +46,5 @@ final class MessagesBrowseCommand implements Callable<Integer> {
             BrowsedMessagePrinter.print(browser.getEnumeration(), limit, options.isJson(), out);
         }
         return CliExitCode.OK;
-    }
-
-    private void requireQueue(String name) throws CommandFailedException, JMSException, IOException {
-        try (EponaAdmin admin = options.connect()) {
-            BrowsableQueueCheck.require(admin, name);
-        } catch (JMSException e) {
-            // An older broker cannot tell.
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-        }
     }
 }

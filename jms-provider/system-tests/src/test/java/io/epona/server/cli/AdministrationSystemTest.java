@@ -150,7 +150,6 @@ class AdministrationSystemTest {
         assertTrue(browsed.get(0).endsWith("\"body\":\"text 3\"}"), browsed.get(0));
 
         assertEquals(List.of("purged=2 leftInFlight=0"), output("messages", "purge", "queue://orders", "--limit", "2"));
-        assertEquals(CliExitCode.FAILED, execute("messages", "browse", "queue://kept"), "no such queue");
         assertEquals(CliExitCode.FAILED, execute("messages", "move", "queue://orders", "queue://kept"), "no target");
         assertEquals(CliExitCode.OK, execute("destinations", "create", "queue://kept"));
         assertEquals(
