@@ -47,7 +47,10 @@ class SlowConsumerTest {
         }
         broker.stop();
 
-        List<RecordedEvent> events = RecordingFile.readAllEvents(file);
+        // On a busy machine the recording also has slow duty cycles.
+        List<RecordedEvent> events = RecordingFile.readAllEvents(file).stream()
+                .filter(event -> event.getEventType().getName().equals("epona.SlowConsumer"))
+                .toList();
 
         assertEquals(1, events.size(), events::toString);
         assertEquals("queue://orders", events.get(0).getString("destination"));
