@@ -110,7 +110,8 @@ public final class ReplayRequestHandler {
         }
     }
 
-    private MessageSelector validate(AdminRequest request, ReplayParameters parameters) throws RequestRejectedException {
+    private MessageSelector validate(AdminRequest request, ReplayParameters parameters)
+            throws RequestRejectedException {
         request.authorizer().require(Permission.ADMINISTER, parameters.source());
         request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(parameters.target()));
         MessageSelector selector = SelectorTextParser.parse(parameters.selector());
@@ -158,7 +159,8 @@ public final class ReplayRequestHandler {
         if (parameters.toMs() != 0 && parameters.toMs() <= parameters.fromMs()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
-                    "replay ends before it begins: from=" + text(parameters.fromMs()) + " to=" + text(parameters.toMs()));
+                    "replay ends before it begins: from=" + text(parameters.fromMs()) + " to="
+                            + text(parameters.toMs()));
         }
         MessageAges ages = state.ages();
         // Sequence 0 stands for an unknown producer.
@@ -208,7 +210,8 @@ public final class ReplayRequestHandler {
     }
 
     private SendDestination source(ReplayParameters parameters) throws RequestRejectedException {
-        return state.destinations().target(parameters.source().name(), isOfQueue(parameters), DestinationAuthorizer.BROKER);
+        return state.destinations()
+                .target(parameters.source().name(), isOfQueue(parameters), DestinationAuthorizer.BROKER);
     }
 
     private static boolean isOfQueue(ReplayParameters parameters) {
@@ -217,7 +220,9 @@ public final class ReplayRequestHandler {
 
     /** Rejects a replay whose source was deleted since it began, even if there is another of that name. */
     void requireSource(ReplayParameters parameters) throws RequestRejectedException {
-        if (state.history().deletedUpTo(isOfQueue(parameters), parameters.source().name()) > parameters.replay()) {
+        if (state.history()
+                        .deletedUpTo(isOfQueue(parameters), parameters.source().name())
+                > parameters.replay()) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + parameters.source());
         }
@@ -286,7 +291,8 @@ public final class ReplayRequestHandler {
         if (!history.isAtEnd()) {
             cursors.put(parameters.replay(), new ReplayCursor(parameters.source(), parameters.selector(), history));
         }
-        request.respondWhenDurable(BulkResult.ofHistory(count, parameters.replay(), history.number(), history.isAtEnd()));
+        request.respondWhenDurable(
+                BulkResult.ofHistory(count, parameters.replay(), history.number(), history.isAtEnd()));
     }
 
     /** Unregisters a finished or failed step. */

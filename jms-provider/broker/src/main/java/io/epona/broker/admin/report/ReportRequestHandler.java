@@ -74,12 +74,7 @@ public final class ReportRequestHandler {
         byName.put("delayedMessages", new DelayedMessageReport(state.destinations(), deliveries));
         byName.put(
                 "pastMessages",
-                new MessageHistoryReport(
-                        state.router(),
-                        journal,
-                        state.history(),
-                        state.ages(),
-                        isDurable));
+                new MessageHistoryReport(state.router(), journal, state.history(), state.ages(), isDurable));
         byName.put("historyStart", new HistoryStartReport(state.destinations(), state.history()));
         byName.put(
                 "messageTrace",
