@@ -31,11 +31,15 @@ function overview() {
     const history = charts([rateChart, depthChart, fsyncChart]);
     const deepest = h("div");
     const root = h("div", {}, summary, history.root, deepest);
+    const openedAt = location.hash;
     let before = null;
     return { root, refresh: async () => {
         if (me?.monitor === false) {
-            // A user who may use only some destinations starts on their list.
-            location.replace("#/destinations");
+            // A user who may use only some destinations starts on their list, unless they have just chosen another page:
+            // the address changes before the hashchange event arrives.
+            if (location.hash === openedAt) {
+                location.replace("#/destinations");
+            }
             return;
         }
         const now = await callApi("overview");
