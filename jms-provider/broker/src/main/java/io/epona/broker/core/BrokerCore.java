@@ -203,11 +203,11 @@ public final class BrokerCore {
         return new SubscriptionCatchUpCoordinator(
                 loop,
                 state.destinations(),
-                state.router(),
+                state.numbers(),
+                state.references(),
                 state.history(),
                 state.effects(),
                 state.duplicateDetector(),
-                state.ages(),
                 deliveries,
                 throttle,
                 indexedJournal,

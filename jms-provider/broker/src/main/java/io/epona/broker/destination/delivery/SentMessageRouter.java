@@ -9,7 +9,6 @@ import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.OrderedQueueInserter;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -27,7 +26,6 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
-import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -41,9 +39,6 @@ public final class SentMessageRouter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SentMessageRouter.class);
     private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
 
-    /** The delivery counts of an undelivered message that is in one queue. */
-    private static final IntArrayList NO_DELIVERIES = new IntArrayList(new int[1], 1, 0);
-
     private final DestinationRegistry destinations;
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
@@ -56,7 +51,6 @@ public final class SentMessageRouter {
     /** The message that {@link #encoded} wraps. */
     private StoredMessage read;
 
-    private final LongArrayList againDueMs = new LongArrayList(new long[1], 1, 0);
     private final IntArrayList durableTargets = new IntArrayList();
     private final List<MessageQueue> selected = new ArrayList<>();
     private final MessageNumberSequence numbers;
@@ -433,54 +427,6 @@ public final class SentMessageRouter {
                 queue.setLastGroup(fields.priority(), fields.group());
             }
         }
-    }
-
-    /**
-     * Inserts a copy of a message from history into a subscription, in number order. The copy is journaled as a
-     * relocation, like those of compaction, so it does not count as a new message of the topic.
-     */
-    public void storeFromHistory(MessageQueue subscription, StoredMessage message, long number) {
-        read(message);
-        boolean isSpilled = !subscription.isDurable();
-        long dueMs = encoded.dueMs();
-        againDueMs.setLong(0, dueMs);
-        long position = effects.messageRelocated(
-                number, isSpilled, durableTargets(List.of(subscription)), NO_DELIVERIES, againDueMs, message);
-        add(subscription, message, number, position, dueMs, isSpilled);
-    }
-
-    /**
-     * Adds a message from history to a non-durable subscription by reference, without copying it.
-     *
-     * @param number the message number, higher than any that the subscription has received
-     * @param position the journal position, in a segment that is not about to be dropped
-     * @param dueMs the earliest delivery time, or 0 for no delay
-     */
-    public void addByReference(
-            MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
-        add(subscription, message, number, position, dueMs, false);
-    }
-
-    private void add(
-            MessageQueue subscription,
-            StoredMessage message,
-            long number,
-            long position,
-            long dueMs,
-            boolean isSpilled) {
-        read(message);
-        int traits = QueueEntryAttributes.of(1, isSpilled, 0);
-        references.retain(position, QueueEntryAttributes.share(message.length(), traits));
-        OrderedQueueInserter.add(
-                subscription,
-                new OrderedQueueInserter.Entry(
-                        number,
-                        position,
-                        message.length(),
-                        encoded.priority(),
-                        dueMs,
-                        traits,
-                        groups.groupOf(encoded)));
     }
 
     /** Decodes a message, unless it is the one that was decoded last. */

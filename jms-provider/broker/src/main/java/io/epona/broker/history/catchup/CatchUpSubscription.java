@@ -2,7 +2,6 @@ package io.epona.broker.history.catchup;
 
 import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -49,7 +48,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     private final BrokerEventLoop loop;
     private final ProducerThrottle throttle;
-    private final SentMessageRouter router;
+    private final HistoryMessageInserter inserter;
     private final JournalEffectWriter effects;
     private final SubscriptionProgressStore progress;
     private final EpochClock clock;
@@ -87,7 +86,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             MessageHistoryReader history,
             BrokerEventLoop loop,
             ProducerThrottle throttle,
-            SentMessageRouter router,
+            HistoryMessageInserter inserter,
             JournalEffectWriter effects,
             SubscriptionProgressStore progress,
             EpochClock clock,
@@ -95,7 +94,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             Runnable onEnd) {
         this.loop = loop;
         this.throttle = throttle;
-        this.router = router;
+        this.inserter = inserter;
         this.effects = effects;
         this.progress = progress;
         this.clock = clock;
@@ -201,7 +200,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     /** Switches the subscription to live messages. */
     void switchToLive() {
-        historyEnd = isReferring ? router.lastNumber() : 0;
+        historyEnd = isReferring ? inserter.lastNumber() : 0;
         topic.admit(queue, filter);
         end();
     }
@@ -249,10 +248,10 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
      */
     private void store(StoredMessage found, long dueMs) {
         if (isReferring && history.position() >= journal.oldestEndPosition()) {
-            router.addByReference(queue, found, history.number(), history.position(), dueMs);
+            inserter.addByReference(queue, found, history.number(), history.position(), dueMs);
         } else {
-            long number = keepsNumbers ? history.number() : router.takeNumber();
-            router.storeFromHistory(queue, copier.replayToOriginal(found, dueMs), number);
+            long number = keepsNumbers ? history.number() : inserter.takeNumber();
+            inserter.addCopy(queue, copier.replayToOriginal(found, dueMs), number);
         }
     }
 }

@@ -8,7 +8,7 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.MessageAges;
@@ -19,6 +19,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
@@ -40,7 +41,8 @@ import org.agrona.concurrent.EpochClock;
 public final class SubscriptionCatchUpCoordinator {
     private final BrokerEventLoop loop;
     private final DestinationRegistry destinations;
-    private final SentMessageRouter router;
+    private final MessageNumberSequence numbers;
+    private final HistoryMessageInserter inserter;
     private final MessageHistoryMetadata metadata;
     private final JournalEffectWriter effects;
     private final SubscriptionProgressStore progress;
@@ -58,11 +60,11 @@ public final class SubscriptionCatchUpCoordinator {
     public SubscriptionCatchUpCoordinator(
             BrokerEventLoop loop,
             DestinationRegistry destinations,
-            SentMessageRouter router,
+            MessageNumberSequence numbers,
+            JournalReferenceCounts references,
             MessageHistoryMetadata metadata,
             JournalEffectWriter effects,
             DuplicateSendDetector duplicateDetector,
-            MessageAges ages,
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
             IndexedJournal journal,
@@ -71,12 +73,13 @@ public final class SubscriptionCatchUpCoordinator {
         this.isDurable = isDurable;
         this.loop = loop;
         this.destinations = destinations;
-        this.router = router;
+        this.numbers = numbers;
+        this.inserter = new HistoryMessageInserter(effects, references, numbers);
         this.metadata = metadata;
         this.effects = effects;
         this.progress = new SubscriptionProgressStore(duplicateDetector, effects);
         this.sendDestinations = destinations.sendDestinations();
-        this.ages = ages;
+        this.ages = sendDestinations.ages();
         this.throttle = throttle;
         this.journal = journal;
         this.deliveries = deliveries;
@@ -132,7 +135,7 @@ public final class SubscriptionCatchUpCoordinator {
      */
     public long locate(Topic topic, long from) throws RequestRejectedException {
         if (from == Beginning.NOW) {
-            return router.lastNumber();
+            return numbers.last();
         } else if (topic.isPattern()) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
@@ -144,7 +147,7 @@ public final class SubscriptionCatchUpCoordinator {
         long after = from < 0
                 ? Math.max(Beginning.OLDEST, ages.lastNumberBefore(TimeUnit.MICROSECONDS.toMillis(now + from)))
                 : from;
-        if (after > Math.max(now, router.lastNumber())) {
+        if (after > Math.max(now, numbers.last())) {
             throw rejection("time is not in the past: from=" + MessageHistoryReader.timeOf(after) + " now="
                     + MessageHistoryReader.timeOf(now));
         } else if (!sendDestinations.isRetained(topic)) {
@@ -223,7 +226,7 @@ public final class SubscriptionCatchUpCoordinator {
                 reader,
                 loop,
                 throttle,
-                router,
+                inserter,
                 effects,
                 progress,
                 clock,
@@ -248,7 +251,7 @@ public final class SubscriptionCatchUpCoordinator {
                 history,
                 loop,
                 throttle,
-                router,
+                inserter,
                 effects,
                 progress,
                 clock,

@@ -2,7 +2,6 @@ package io.epona.broker.history.catchup;
 
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -41,7 +40,7 @@ final class SubscriptionSeek {
 
     private final BrokerEventLoop loop;
     private final ProducerThrottle throttle;
-    private final SentMessageRouter router;
+    private final HistoryMessageInserter inserter;
     private final JournalEffectWriter effects;
     private final SubscriptionProgressStore progress;
     private final EpochClock clock;
@@ -65,7 +64,7 @@ final class SubscriptionSeek {
             MessageHistoryReader reader,
             BrokerEventLoop loop,
             ProducerThrottle throttle,
-            SentMessageRouter router,
+            HistoryMessageInserter inserter,
             JournalEffectWriter effects,
             SubscriptionProgressStore progress,
             EpochClock clock,
@@ -74,7 +73,7 @@ final class SubscriptionSeek {
             Runnable onEnd) {
         this.loop = loop;
         this.throttle = throttle;
-        this.router = router;
+        this.inserter = inserter;
         this.effects = effects;
         this.progress = progress;
         this.clock = clock;
@@ -157,7 +156,7 @@ final class SubscriptionSeek {
             // The index for limits and last values sees only what is appended, so it is rebuilt at the end.
             QueueObserverView.release(queue);
             long dueMs = reader.dueMs(clock.time());
-            router.storeFromHistory(queue, copier.replayToOriginal(reader.message(), dueMs), reader.number());
+            inserter.addCopy(queue, copier.replayToOriginal(reader.message(), dueMs), reader.number());
         }
     }
 
