@@ -1,2 +1,2 @@
-/** What all subsystems of a node share: its settings, the members' endpoints, its counters and its threads. */
+/** A node's settings, counters and threads, and the members' endpoints. All other subsystems may use them. */
 package io.epona.cluster.base;

@@ -27,7 +27,7 @@ final class NewJournalGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(NewJournalGuard.class);
     private static final String JOURNAL = "journal";
 
-    /** What operators append to the name of a directory that they move aside: {@code .old}, {@code -bak2}, a date. */
+    /** The suffixes of a renamed data directory: {@code .old}, {@code -bak2}, a date. */
     private static final String ASIDE_SUFFIX =
             "(?i:\\..+|~|[-_ ]?(?:old|bak|backup|orig|save|prev|broken|damaged|corrupt).*"
                     + "|[-_]20\\d\\d-?[01]\\d-?[0-3]\\d.*)";

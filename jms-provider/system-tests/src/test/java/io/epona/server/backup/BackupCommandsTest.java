@@ -202,7 +202,7 @@ class BackupCommandsTest {
 
     @Test
     void shouldSayWhyAPathLooksMisread() {
-        assertUsageError("quotes are part of it", "restore", backup, "--data", directory.resolve("'/tmp/x'"));
+        assertUsageError("quotes are part of it", "restore", backup, "--data", directory.resolve("'/volume'"));
         assertUsageError("a variable was not expanded", "restore", backup, "--data", directory.resolve("$DATA"));
     }
 

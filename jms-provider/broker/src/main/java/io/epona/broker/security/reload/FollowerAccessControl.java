@@ -26,7 +26,7 @@ public final class FollowerAccessControl implements AutoCloseable {
     /** Null if there is no users file. */
     private UserAndPermissionFiles files;
 
-    /** What the files held at the last read; null if they were invalid. */
+    /** The users from the last read of the files; null if they were invalid. */
     private Users latest;
 
     private String error = "";
