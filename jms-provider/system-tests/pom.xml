@@ -238,7 +238,8 @@
             </activation>
             <properties>
                 <lightForkCount>3</lightForkCount>
-                <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java</heavy.tests>
+                <!-- An initialized Flight Recorder would hide a leak from ClassLoaderTest, so they do not share a JVM. -->
+                <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java, **/FlightRecorderTest.java</heavy.tests>
             </properties>
             <build>
                 <plugins>

@@ -7,7 +7,7 @@ import io.epona.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import org.slf4j.event.Level;
 
 /** Passes the lines of the relocated Netty, which logs on its event loops, to an {@link AsyncLogger}. Thread-safe. */
-public final class AsyncNettyLogger extends AbstractInternalLogger {
+final class AsyncNettyLogger extends AbstractInternalLogger {
     private static final long serialVersionUID = 1;
 
     private final transient AsyncLogger logger;
@@ -17,8 +17,8 @@ public final class AsyncNettyLogger extends AbstractInternalLogger {
         logger = AsyncLogger.of(name);
     }
 
-    /** Netty's classes get their loggers as they are initialized, so each class that may use Netty first calls this. */
-    public static void install() {
+    /** Takes effect for those of Netty's classes that are initialized later. */
+    static void install() {
         InternalLoggerFactory.setDefaultFactory(new InternalLoggerFactory() {
             @Override
             protected InternalLogger newInstance(String name) {

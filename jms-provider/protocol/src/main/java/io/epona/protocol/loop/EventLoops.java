@@ -6,7 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 /** Creates client event loops, and submits tasks to loops that may have shut down. Thread-safe. */
 public final class EventLoops {
     static {
-        AsyncNettyLogger.install();
+        NettyDefaults.install();
     }
 
     private EventLoops() {}

@@ -10,7 +10,7 @@ import io.epona.shaded.io.netty.util.internal.InternalThreadLocalMap;
  */
 public final class NettyThreadLocalCleaner {
     static {
-        AsyncNettyLogger.install();
+        NettyDefaults.install();
     }
 
     private NettyThreadLocalCleaner() {}

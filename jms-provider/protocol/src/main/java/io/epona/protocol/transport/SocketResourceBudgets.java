@@ -1,13 +1,13 @@
 package io.epona.protocol.transport;
 
-import io.epona.protocol.loop.AsyncNettyLogger;
+import io.epona.protocol.loop.NettyDefaults;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.util.internal.PlatformDependent;
 
 /** The file descriptors and the direct memory that all accepted sockets of an event loop may use. Event loop only. */
 public final class SocketResourceBudgets {
     static {
-        AsyncNettyLogger.install();
+        NettyDefaults.install();
     }
 
     /** While others wait for its memory, a socket that makes no progress for this long is closed. */

@@ -1,6 +1,6 @@
 package io.epona.protocol.transport;
 
-import io.epona.protocol.loop.AsyncNettyLogger;
+import io.epona.protocol.loop.NettyDefaults;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.shaded.io.netty.bootstrap.Bootstrap;
 import io.epona.shaded.io.netty.bootstrap.ServerBootstrap;
@@ -37,7 +37,7 @@ import javax.net.ssl.SSLEngine;
 /** Creates server event loops, and listens and connects over TCP, TLS or within the JVM. Thread-safe. */
 public final class Transports {
     static {
-        AsyncNettyLogger.install();
+        NettyDefaults.install();
     }
 
     private static final ConcurrentMap<String, Endpoint> VM_ENDPOINTS = new ConcurrentHashMap<>();
