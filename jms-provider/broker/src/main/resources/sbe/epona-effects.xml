@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="10" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="11" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -149,6 +149,19 @@
         <field name="queue" id="1" type="uint32" />
         <field name="priority" id="2" type="uint8" />
         <field name="count" id="3" type="uint16" />
+        <!-- A summary of the entries, so that recovery need not decode them. -->
+        <field name="firstNumber" id="5" type="int64" sinceVersion="11" />
+        <field name="lastNumber" id="6" type="int64" sinceVersion="11" />
+        <field name="lowestPosition" id="7" type="int64" sinceVersion="11" />
+        <field name="highestPosition" id="8" type="int64" sinceVersion="11" />
+        <field name="retainedBytes" id="9" type="int64" sinceVersion="11" />
+        <field name="messageBytes" id="10" type="int64" sinceVersion="11" />
+        <field name="grouped" id="11" type="uint8" sinceVersion="11" />
+        <field name="earliestExpirationMs" id="12" type="int64" sinceVersion="11" />
+        <field name="delayedCount" id="13" type="uint16" sinceVersion="11" />
+        <field name="earliestDueMs" id="14" type="int64" sinceVersion="11" />
+        <field name="latestDueMs" id="15" type="int64" sinceVersion="11" />
+        <field name="redelivery" id="16" type="uint8" sinceVersion="11" />
         <data name="entries" id="4" type="data" />
     </sbe:message>
     <!-- Delivered messages were requeued, possibly with a delay. -->

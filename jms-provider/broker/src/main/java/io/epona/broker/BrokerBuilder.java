@@ -44,6 +44,7 @@ public final class BrokerBuilder {
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
     private Limits limits = Limits.defaults();
     private Budgets budgets;
+    private long queueCache;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
     private Path users;
     private Path rights;
@@ -197,6 +198,24 @@ public final class BrokerBuilder {
         long memory = Math.min(limits.memory(), Runtime.getRuntime().maxMemory());
         return process.withHeap(
                 process.heap() + Math.max(0, memory - Limits.defaults().memory()));
+    }
+
+    /**
+     * Sets the heap for the entries of queues and subscriptions, beyond which they are paged to the data directory. The
+     * default, 0, is an eighth of the heap budget. Less than 1 MiB counts as that. The whole heap budget or more disables paging.
+     *
+     * @throws IllegalArgumentException if the size is negative
+     */
+    public BrokerBuilder queueCache(long bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("queue cache must not be negative: bytes=" + bytes);
+        }
+        queueCache = bytes;
+        return this;
+    }
+
+    long queueCache() {
+        return queueCache;
     }
 
     /** Sets how long the unacknowledged messages of a lost connection stay reserved for it. The default is 5,000 ms. */

@@ -4,7 +4,8 @@ import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.core.transport.BrokerTransport;
-import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.page.TemporaryScratchFile;
+import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.runtime.CoreSettings;
@@ -62,6 +63,9 @@ public final class EponaBroker implements AutoCloseable {
     private final CountDownLatch end = new CountDownLatch(1);
     private final Budgets budgets;
     private final BrokerTransport transport;
+    /** Null for an in-memory broker. */
+    private final TemporaryScratchFile pageFile;
+
     private final ReloadErrorMonitor reloadErrors = new ReloadErrorMonitor();
 
     private volatile Journal journal;
@@ -75,6 +79,7 @@ public final class EponaBroker implements AutoCloseable {
     private EponaBroker(BrokerBuilder brokerBuilder) {
         this.brokerBuilder = brokerBuilder;
         this.budgets = brokerBuilder.budgets();
+        this.pageFile = brokerBuilder.isDurable() ? new TemporaryScratchFile(brokerBuilder.directory()) : null;
         this.transport = new BrokerTransport(budgets, brokerBuilder.tls().isPresent(), this::onFailed);
     }
 
@@ -169,7 +174,9 @@ public final class EponaBroker implements AutoCloseable {
                         : CoreSettings.CLUSTER_HEARTBEAT_MS,
                 budgets.heap(),
                 CoreSettings.REJECTION_LIMIT,
-                QueueEntryChunk.CAPACITY);
+                pageFile == null
+                        ? QueueMemorySettings.UNPAGED
+                        : QueueMemorySettings.of(brokerBuilder.queueCache(), budgets.heap(), pageFile));
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
@@ -431,6 +438,9 @@ public final class EponaBroker implements AutoCloseable {
                 }
                 closeJournal();
             } finally {
+                if (pageFile != null) {
+                    pageFile.close();
+                }
                 end.countDown();
             }
         }

@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ObjectSizeEstimates;
@@ -12,6 +13,7 @@ import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -25,12 +27,15 @@ public final class DestinationAdminHandler {
     private final AccessControl access;
     private final DestinationLister lister;
     private final DestinationDeleter deleter;
+    private final HeapBudget heap;
 
-    public DestinationAdminHandler(DestinationRegistry destinations, AccessControl access, DestinationDeleter deleter) {
+    public DestinationAdminHandler(
+            DestinationRegistry destinations, AccessControl access, DestinationDeleter deleter, HeapBudget heap) {
         this.destinations = destinations;
         this.access = access;
         this.lister = new DestinationLister(destinations);
         this.deleter = deleter;
+        this.heap = heap;
     }
 
     public void list(AdminRequest request, DestinationLister.Query query) throws RequestRejectedException {
@@ -116,6 +121,7 @@ public final class DestinationAdminHandler {
         DestinationProperties properties = request.get(() -> changed(kind, name, changes));
         request.check(() -> requireTargets(request, name, changes));
         checkRoomForKeys(request, kind == DestinationKind.TOPIC, name, properties);
+        checkRoomForIndex(kind == DestinationKind.TOPIC, name, properties);
         if (isToBeCreated) {
             createIfMissing(request, kind, name);
         }
@@ -153,6 +159,19 @@ public final class DestinationAdminHandler {
                     .mapToLong(MessageQueue::messageCount)
                     .sum();
             request.authorizer().checkRoomFor(ObjectSizeEstimates.LAST_VALUE_KEY * messageCount);
+        }
+    }
+
+    /** The index of a limit may use the heap budget's reserve, since the limit relieves a full broker. */
+    private void checkRoomForIndex(boolean isTopic, String name, DestinationProperties wanted)
+            throws RequestRejectedException {
+        long bytes = BacklogIndexRegistry.newIndexBytes(
+                destinations.queuesOf(name, !isTopic), destinations.policies().limits(name, wanted));
+        if (bytes > 0 && !heap.hasRoomFor(HeapBudget.Use.DRAINING, bytes)) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "backlog is too large for the index that this limit needs, consume or purge it first: name=" + name
+                            + " neededBytes=" + bytes + " budget=" + heap.limit() + " setting=limits.heap");
         }
     }
 

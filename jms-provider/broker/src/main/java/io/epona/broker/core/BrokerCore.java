@@ -39,6 +39,7 @@ import io.epona.broker.history.retention.DestinationRetention;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
@@ -65,6 +66,7 @@ import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
@@ -155,7 +157,7 @@ public final class BrokerCore {
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
         BacklogIndexUpdater backlogIndexer =
-                new BacklogIndexUpdater(backlogs, deliveries, state.router(), state.effects(), clock);
+                new BacklogIndexUpdater(backlogs, deliveries, state.router(), state.effects(), throttle.heap(), clock);
         MessageDeadlineTimer dueMessages =
                 new MessageDeadlineTimer(deadlines, expiry, redelivery, deadLetters, loop, clock);
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
@@ -167,7 +169,7 @@ public final class BrokerCore {
         this.branches = branchAssociations();
         this.connections = connectionRegistry(throttle);
         this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
-        throttle.heap().setCensus(new HeapUsageCounter(state, connections));
+
         this.scheduler = scheduler();
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests(policies));
@@ -187,6 +189,7 @@ public final class BrokerCore {
                 backlogIndexer,
                 dueMessages,
                 overflow,
+                queueMemoryControl(),
                 maintenance(recorded));
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
     }
@@ -197,6 +200,14 @@ public final class BrokerCore {
         state.open(journal);
         // These queues cannot be consumed, but compaction must stall rather than drop their messages.
         recovery.unknownQueues().forEach(state.references()::retainAll);
+    }
+
+    private QueueMemoryControl queueMemoryControl() {
+        HeapBudget heap = flow.throttle().heap();
+        QueueMemoryControl control =
+                new QueueMemoryControl(queueMemory(), heap, new HeapUsageCounter(state, connections), loop);
+        heap.setCensus(control);
+        return control;
     }
 
     private SubscriptionCatchUpCoordinator catchUp(ProducerThrottle throttle) {
@@ -272,7 +283,8 @@ public final class BrokerCore {
                 clock);
         return new AdminRequestDecoder(
                 responses,
-                new DestinationAdminHandler(state.destinations(), access, deleter),
+                new DestinationAdminHandler(
+                        state.destinations(), access, deleter, flow.throttle().heap()),
                 bulkOperations,
                 new SubscriptionAdminHandler(state.destinations(), catchUp, bulkOperations, deleter),
                 new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
@@ -488,9 +500,9 @@ public final class BrokerCore {
         deliveries.onDurable();
     }
 
-    /** How often a sparse chunk of a queue was compacted. */
-    public long chunkCompactionCount() {
-        return state.destinations().sparseChunks().compactionCount();
+    /** The memory of all queues, with its counters. */
+    public QueueMemory queueMemory() {
+        return state.destinations().queueMemory();
     }
 
     /**

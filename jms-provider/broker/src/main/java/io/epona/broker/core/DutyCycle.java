@@ -7,7 +7,6 @@ import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.MessageAges;
-import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.outbound.GroupCommitDelay;
@@ -46,7 +45,7 @@ final class DutyCycle {
     private final BacklogIndexUpdater backlogIndexer;
     private final MessageDeadlineTimer dueMessages;
     private final QueueOverflowEvictor overflow;
-    private final SparseChunkCompactor sparseChunks;
+    private final QueueMemoryControl queueMemory;
     private final JournalMaintenance maintenance;
     private final GroupCommitDelay groupCommit;
     private boolean isWriteScheduled;
@@ -61,6 +60,7 @@ final class DutyCycle {
             BacklogIndexUpdater backlogIndexer,
             MessageDeadlineTimer dueMessages,
             QueueOverflowEvictor overflow,
+            QueueMemoryControl queueMemory,
             JournalMaintenance maintenance) {
         this.loop = loop;
         this.journal = journal;
@@ -75,7 +75,7 @@ final class DutyCycle {
         this.backlogIndexer = backlogIndexer;
         this.dueMessages = dueMessages;
         this.overflow = overflow;
-        this.sparseChunks = state.destinations().sparseChunks();
+        this.queueMemory = queueMemory;
         this.maintenance = maintenance;
         this.groupCommit = new GroupCommitDelay(awaitingDurability, loop);
     }
@@ -118,7 +118,7 @@ final class DutyCycle {
             loop.requestCycle();
         }
         forgetProducers();
-        sparseChunks.run();
+        queueMemory.run();
         maintenance.step();
         if (!mayWait) {
             // Dispatch may have removed expired messages, and compaction may have copied some.

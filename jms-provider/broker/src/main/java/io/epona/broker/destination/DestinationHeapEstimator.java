@@ -53,6 +53,7 @@ public final class DestinationHeapEstimator {
 
     private static void countBacklog(MessageQueue queue, Tally tally) {
         QueueHeapEstimator.count(queue, tally::add);
+        tally.addGroups(QueueHeapEstimator.groupBytes(queue));
         BacklogIndex index = BacklogIndex.of(queue);
         if (index != null) {
             index.count(tally);

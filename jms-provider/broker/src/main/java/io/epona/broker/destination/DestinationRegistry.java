@@ -7,8 +7,8 @@ import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
@@ -34,7 +34,7 @@ public final class DestinationRegistry {
     private final JournalEffectWriter effects;
     private final Consumer<MessageQueue> onWork;
     private final DeadlineHeap<QueueEntryChunk> deadlines;
-    private final SparseChunkCompactor sparseChunks;
+    private final QueueMemory queueMemory;
     private final DestinationPolicyResolver policies;
     private final SendDestinationRegistry sendDestinations;
     private final boolean isAutoCreated;
@@ -54,7 +54,7 @@ public final class DestinationRegistry {
             JournalEffectWriter effects,
             Consumer<MessageQueue> onWork,
             DeadlineHeap<QueueEntryChunk> deadlines,
-            SparseChunkCompactor sparseChunks,
+            QueueMemory queueMemory,
             DestinationPolicyResolver policies,
             SendDestinationRegistry sendDestinations,
             boolean isAutoCreated) {
@@ -62,14 +62,14 @@ public final class DestinationRegistry {
         this.isAutoCreated = isAutoCreated;
         this.onWork = onWork;
         this.deadlines = deadlines;
-        this.sparseChunks = sparseChunks;
+        this.queueMemory = queueMemory;
         this.policies = policies;
         this.sendDestinations = sendDestinations;
         this.records = new DestinationRecordWriter(policies, queues, queuesByNumber, topics, subscriptions);
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
-        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines, sparseChunks);
+        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines, queueMemory);
         sendDestinations.backlogs().index(queue);
         return queue;
     }
@@ -83,8 +83,8 @@ public final class DestinationRegistry {
         return policies;
     }
 
-    public SparseChunkCompactor sparseChunks() {
-        return sparseChunks;
+    public QueueMemory queueMemory() {
+        return queueMemory;
     }
 
     public SendDestinationRegistry sendDestinations() {
@@ -343,7 +343,10 @@ public final class DestinationRegistry {
         subscriptions.values().stream()
                 .filter(subscription -> subscription.queue().number() == number)
                 .findFirst()
-                .ifPresent(this::forgetSubscription);
+                .ifPresent(subscription -> {
+                    forgetSubscription(subscription);
+                    subscription.queue().retire();
+                });
     }
 
     /** Deletes a queue. It must have no consumers, and all references to its messages must have been released. */

@@ -29,15 +29,18 @@ import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.CheckpointEffectSink;
-import io.epona.broker.storage.effect.CheckpointQueueEntryCodec;
+import io.epona.broker.storage.effect.ChunkSummaryFields;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
@@ -74,7 +77,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final JournalMessageRecord record = new JournalMessageRecord();
     private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
-    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
+    private final PackedEntries packed = new PackedEntries();
     private final NumbersGivenDecoder numbersGiven = new NumbersGivenDecoder();
     private final ProducerAdvancedDecoder producerAdvanced = new ProducerAdvancedDecoder();
     private final MessagesRemovedDecoder messagesRemoved = new MessagesRemovedDecoder();
@@ -279,7 +282,8 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private void restoreRun(MessagesIndexedDecoder run, DirectBuffer buffer) {
         int length = run.entriesLength();
         int start = run.limit() + MessagesIndexedDecoder.entriesHeaderLength();
-        codec.unpack(buffer, start, length, run.count(), queue((int) run.queue()), run.priority());
+        packed.copy(buffer, start, length, run.count(), ChunkSummaryFields.read(run));
+        queue((int) run.queue()).recovery().restore(run.priority(), packed);
     }
 
     /** Returns the queue with this number, or a placeholder if its creation record has not been read yet. */
@@ -289,7 +293,8 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
             queue = unknownQueues.get(number);
         }
         if (queue == null) {
-            queue = new MessageQueue(number, "number " + number, true, work -> {});
+            QueueName name = QueueName.ofQueue("number " + number);
+            queue = new MessageQueue(number, name, true, work -> {}, new DeadlineHeap<>(), destinations.queueMemory());
             unknownQueues.put(number, queue);
         }
         return queue;
@@ -343,13 +348,20 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         }
     }
 
+    private void dropPlaceholder(int number) {
+        MessageQueue placeholder = unknownQueues.remove(number);
+        if (placeholder != null) {
+            placeholder.retire();
+        }
+    }
+
     private void deleteSubscription(int number) {
-        unknownQueues.remove(number);
+        dropPlaceholder(number);
         destinations.restoreSubscriptionDeletion(number);
     }
 
     private void deleteDestination(int number) {
-        unknownQueues.remove(number);
+        dropPlaceholder(number);
         destinations.restoreDestinationDeletion(number);
     }
 

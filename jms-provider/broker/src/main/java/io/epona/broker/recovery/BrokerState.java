@@ -11,7 +11,7 @@ import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.message.queue.SparseChunkCompactor;
+import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
@@ -66,7 +66,7 @@ public record BrokerState(
                 effects,
                 onWork,
                 deadlines,
-                new SparseChunkCompactor(settings.chunkCapacity()),
+                new QueueMemory(settings.queueMemory()),
                 policies,
                 sendDestinations,
                 isAutoCreated);

@@ -37,6 +37,7 @@ public final class ConsistencyCheck {
             return List.of(e.getMessage());
         }
         state.large().audit(check);
+        check.checkShared(state.destinations().queueMemory());
         return check.finish();
     }
 

@@ -8,10 +8,10 @@ import io.epona.broker.effects.PendingIndexedDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.selector.MessageGroupReader;
-import io.epona.broker.storage.effect.CheckpointQueueEntryCodec;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
@@ -33,7 +33,7 @@ public final class LargeTransactionRecovery {
     private final JournalMessageRecord added = new JournalMessageRecord();
     private final PendingIndexedDecoder indexed = new PendingIndexedDecoder();
     private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
-    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
+    private final PackedEntries packed = new PackedEntries();
     private final EncodedMessage message = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     /** The transactions that belong to prepared XA branches. */
@@ -94,8 +94,8 @@ public final class LargeTransactionRecovery {
         DestinationSends sends = transaction.part((int) indexed.destination());
         int length = indexed.entriesLength();
         int start = indexed.limit() + PendingIndexedDecoder.entriesHeaderLength();
-        codec.unpack(buffer, start, length, indexed.count(), sends.messages(), indexed.priority());
-        transaction.resumeAfter(codec.lastNumber());
+        packed.copy(buffer, start, length, indexed.count(), null);
+        transaction.resumeAfter(sends.messages().recovery().restore(indexed.priority(), packed));
     }
 
     private void commit(DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {

@@ -1,7 +1,6 @@
 package io.epona.broker.runtime;
 
-import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.message.queue.SparseChunkCompactor;
+import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -23,7 +22,7 @@ import io.epona.protocol.Protocol;
  * @param maxHeartbeatMs the upper bound of the heartbeat interval
  * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
  * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every run
- * @param chunkCapacity how many entries a chunk of a queue holds; see {@link SparseChunkCompactor}
+ * @param queueMemory how the entries of queues are stored and paged
  */
 public record CoreSettings(
         Limits limits,
@@ -36,7 +35,7 @@ public record CoreSettings(
         int maxHeartbeatMs,
         long heapBudget,
         int rejectionLimit,
-        int chunkCapacity) {
+        QueueMemorySettings queueMemory) {
 
     /** The maximum heartbeat interval, whatever a client requests. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
@@ -55,7 +54,7 @@ public record CoreSettings(
     /** The default of {@code resumeGraceMs}. */
     public static final int DEFAULT_GRACE_MS = 5_000;
 
-    /** Creates settings for a single broker without a heap budget. */
+    /** Creates settings for a single broker without a heap budget or paging. */
     public CoreSettings(
             Limits limits,
             int resumeGraceMs,
@@ -75,7 +74,23 @@ public record CoreSettings(
                 MAX_HEARTBEAT_MS,
                 Budgets.UNLIMITED.heap(),
                 REJECTION_LIMIT,
-                QueueEntryChunk.CAPACITY);
+                QueueMemorySettings.UNPAGED);
+    }
+
+    /** Returns a copy that stores the entries of queues in another way. */
+    public CoreSettings with(QueueMemorySettings newQueueMemory) {
+        return new CoreSettings(
+                limits,
+                resumeGraceMs,
+                isDurable,
+                durability,
+                destinations,
+                users,
+                xa,
+                maxHeartbeatMs,
+                heapBudget,
+                rejectionLimit,
+                newQueueMemory);
     }
 
     /**

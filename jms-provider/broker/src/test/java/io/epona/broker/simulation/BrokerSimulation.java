@@ -1,5 +1,6 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.message.queue.QueueMemory;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.SimulatedCrash;
@@ -172,7 +173,10 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void checkHealth() {
         coverage.isCompactedInRecovery |= broker.recoveryCompactionCount() > 0;
-        coverage.isCompactedWhileServing |= broker.core().chunkCompactionCount() > broker.recoveryCompactionCount();
+        QueueMemory memory = broker.core().queueMemory();
+        coverage.isCompactedWhileServing |= memory.compactor().compactionCount() > broker.recoveryCompactionCount();
+        coverage.isPagedOutAfterRecovery |= broker.recoveryPageCount() > 0;
+        coverage.isPagedIn |= memory.isPaged() && memory.pager().readCount() > 0;
         List<String> discrepancies = broker.core().audit();
         ModelViolation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);
         ModelViolation.unless(broker.core().failedRequestCount() == 0, "request has failed", () -> "see the log");

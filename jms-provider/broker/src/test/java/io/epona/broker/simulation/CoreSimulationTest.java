@@ -74,6 +74,8 @@ class CoreSimulationTest {
             assertEquals(Set.of(false, true), coverage.batchRecords, "batches must be both added and relocated");
             assertTrue(coverage.isCompactedWhileServing, "no sparse chunk was compacted");
             assertTrue(coverage.isCompactedInRecovery, "no sparse chunk was compacted during recovery");
+            assertTrue(coverage.isPagedOutAfterRecovery, "no recovery left a chunk on disk");
+            assertTrue(coverage.isPagedIn, "no chunk was paged in");
         }
     }
 

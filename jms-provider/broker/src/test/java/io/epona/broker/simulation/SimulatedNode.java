@@ -61,6 +61,7 @@ final class SimulatedNode implements DurabilityListener {
     private BrokerCore core;
     private long nowMs = START_MS;
     private long recoveryCompactionCount;
+    private int recoveryPageCount;
     private long mostBufferedBytes;
     private int socketCount;
     private boolean isDurableDue;
@@ -93,7 +94,9 @@ final class SimulatedNode implements DurabilityListener {
             }
             throw new AssertionError("broker does not start: " + e, e);
         }
-        recoveryCompactionCount = core.chunkCompactionCount();
+        recoveryCompactionCount = core.queueMemory().compactor().compactionCount();
+        recoveryPageCount =
+                core.queueMemory().isPaged() ? core.queueMemory().pager().pageCount() : 0;
         core.setReloader(onDone -> {
             core.changeUsers(settings.core().users());
             onDone.accept(null);
@@ -339,6 +342,11 @@ final class SimulatedNode implements DurabilityListener {
     /** The most that the journal has held in memory because it was not durable. */
     long mostBufferedBytes() {
         return mostBufferedBytes;
+    }
+
+    /** How many chunks the last recovery has left with a page. */
+    int recoveryPageCount() {
+        return recoveryPageCount;
     }
 
     /** How many chunks the last recovery has compacted. */

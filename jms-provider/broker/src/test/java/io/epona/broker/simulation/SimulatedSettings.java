@@ -1,6 +1,8 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
@@ -75,8 +77,17 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 // Ample, so that nothing is rejected, but everything is accounted for.
                 1024L * MIB,
                 CoreSettings.REJECTION_LIMIT,
-                chunkCapacity);
+                queueMemory(chunkCapacity, random));
         return new SimulatedSettings(core, journal, diskLatencyNs, pipelineOneIn);
+    }
+
+    /** Mostly a cache of one chunk or a few, and now and then a disk without room for all pages. */
+    private static QueueMemorySettings queueMemory(int chunkCapacity, SplittableRandom random) {
+        int space = oneOf(random, 2 * KIB, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        return new QueueMemorySettings(
+                chunkCapacity,
+                oneOf(random, 0, 0, KIB),
+                random.nextInt(4) == 0 ? null : () -> new SimulatedScratchFile(space));
     }
 
     /** A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict. */

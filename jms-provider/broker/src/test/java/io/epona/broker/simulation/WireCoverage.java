@@ -25,6 +25,11 @@ final class WireCoverage {
 
     boolean isCompactedWhileServing;
 
+    /** Whether a recovery left a chunk on disk, and whether one was paged in. */
+    boolean isPagedOutAfterRecovery;
+
+    boolean isPagedIn;
+
     final Set<String> properties = new TreeSet<>();
     final Set<BranchVerb> verbs = EnumSet.noneOf(BranchVerb.class);
 

@@ -31,6 +31,7 @@ public final class BrokerConfigurer {
                         .orElseThrow())
                 .resumeGraceMs(configuration.integer(ConfigKey.RESUME_GRACE_MS))
                 .limits(limits(configuration))
+                .queueCache(configuration.number(ConfigKey.QUEUE_CACHE))
                 .transactionTimeout(Duration.ofMillis(configuration.number(ConfigKey.TRANSACTION_TIMEOUT_MS)))
                 .transactionOutcomeRetention(Duration.ofMillis(configuration.number(ConfigKey.OUTCOME_RETENTION_MS)))
                 .destinations(configuration.destinations())

@@ -44,7 +44,11 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
 
     /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
     private static final Set<ConfigKey> ADDED = EnumSet.of(
-            ConfigKey.MAX_HEAP, ConfigKey.SCRUB_RATE, ConfigKey.HTTP_CLIENT_CERTIFICATES, ConfigKey.CLUSTER_MTU);
+            ConfigKey.MAX_HEAP,
+            ConfigKey.QUEUE_CACHE,
+            ConfigKey.SCRUB_RATE,
+            ConfigKey.HTTP_CLIENT_CERTIFICATES,
+            ConfigKey.CLUSTER_MTU);
 
     private final ServerConfiguration configuration;
     private final Map<String, Integer> fixed = new LinkedHashMap<>();

@@ -135,6 +135,13 @@ public enum ConfigKey {
             ConfigValueRule.number(0, 1L << 50, "bytes"),
             "[heap budget](../operations/sizing.md) for backlogs, destinations and clients, beyond which producers are"
                     + " rejected; 0: half of the heap"),
+    /** Queue cache. */
+    QUEUE_CACHE(
+            "limits.queueCache",
+            "0",
+            ConfigValueRule.number(0, 1L << 50, "bytes"),
+            "heap for queue entries, beyond which they are [paged to disk](../operations/sizing.md#backlog); 0: an eighth of"
+                    + " the heap budget; the whole budget or more: no paging"),
     /** Memory. */
     MAX_MEMORY(
             "limits.memory",

@@ -208,6 +208,18 @@ public enum PrometheusMetric {
             "heap_budget_rejections_total",
             "heapBudgetRejections",
             "Requests and messages rejected because the heap budget was exhausted"),
+    /** Size of the page file. */
+    QUEUE_PAGE_FILE(
+            MetricScope.BROKER,
+            "queue_page_file_bytes",
+            "queuePageBytes",
+            "Disk space of queue entries that are paged out"),
+    /** Reads from the page file. */
+    QUEUE_PAGE_READS(
+            MetricScope.BROKER,
+            "queue_page_reads_total",
+            "queuePageReads",
+            "Chunks of queue entries that were paged in"),
     /** Direct memory of sockets. */
     SOCKET_BUFFERS(
             MetricScope.BROKER,

@@ -1,6 +1,7 @@
 package io.epona.system.simulation;
 
-import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.page.SimulatedScratchFile;
+import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
@@ -35,6 +36,7 @@ record Scenario(
         int resumeTimeoutMs) {
     static final int KIB = 1024;
     static final int MIB = 1024 * KIB;
+    private static final int PAGED_CHUNK_CAPACITY = 16;
     /** Of a {@link Feature#SLOW_MACHINE}; a large message takes longer than three heartbeats. */
     static final int SLOW_BYTES_PER_S = 300 * KIB;
 
@@ -201,7 +203,10 @@ record Scenario(
                 CoreSettings.MAX_HEARTBEAT_MS,
                 has(Feature.SMALL_HEAP) ? MIB : 1024L * MIB,
                 has(Feature.TINY_TABLES) ? 2 : CoreSettings.REJECTION_LIMIT,
-                QueueEntryChunk.CAPACITY);
+                // A small heap is meant to reject sends, which a paged backlog would not cause.
+                has(Feature.SMALL_HEAP)
+                        ? QueueMemorySettings.UNPAGED
+                        : new QueueMemorySettings(PAGED_CHUNK_CAPACITY, 0, SimulatedScratchFile::new));
     }
 
     private static DestinationLimits limit(DestinationLimits.AtLimit policy) {

@@ -4,6 +4,7 @@ import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DequeueCounters;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueuePager;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
@@ -19,6 +20,7 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.Journal;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.agrona.concurrent.EpochClock;
 
 /** Reports the state of the whole broker in one row. */
@@ -65,7 +67,9 @@ final class BrokerStatusReport implements Report {
             "lastScrubMs",
             "reloadError",
             "suspectDenyRule",
-            "lastBackupMs");
+            "lastBackupMs",
+            "queuePageBytes",
+            "queuePageReads");
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
@@ -107,20 +111,17 @@ final class BrokerStatusReport implements Report {
     @Override
     public void fill(ReportPageBuilder page, String about, long after) {
         long nowMs = clock.time();
-        long prepared = 0;
-        long firstPreparedMs = nowMs;
-        for (XaBranch branch : state.branches().all()) {
-            if (branch.is(XaBranch.XaBranchState.PREPARED)) {
-                prepared++;
-                firstPreparedMs = Math.min(firstPreparedMs, branch.preparedMs());
-            }
-        }
+        LongSummaryStatistics preparedMs = state.branches().all().stream()
+                .filter(branch -> branch.is(XaBranch.XaBranchState.PREPARED))
+                .mapToLong(XaBranch::preparedMs)
+                .summaryStatistics();
         DequeueCounters exits = deliveries.statistics().all();
         InMemoryMessageStore memory = state.memory();
         BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
         MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
         PendingCorruptionReports corruption = state.corruption();
+        QueuePager pager = state.destinations().queueMemory().pager();
         page.add(
                 startedMs,
                 nowMs,
@@ -135,8 +136,8 @@ final class BrokerStatusReport implements Report {
                 exits.redelivered(),
                 exits.deadLettered(),
                 exits.expired(),
-                prepared,
-                nowMs - firstPreparedMs,
+                preparedMs.getCount(),
+                nowMs - Math.min(nowMs, preparedMs.getMin()),
                 memory.used(),
                 memory.limit(),
                 flow.throttle().heap().used(),
@@ -163,6 +164,8 @@ final class BrokerStatusReport implements Report {
                 corruption.lastScrubMs(),
                 access.reloadError(),
                 access.users().suspectDenial(),
-                indexedJournal.lastBackupMs());
+                indexedJournal.lastBackupMs(),
+                pager == null ? 0L : pager.fileLength(),
+                pager == null ? 0L : pager.readCount());
     }
 }

@@ -34,6 +34,9 @@ public final class BacklogIndex implements QueueEntryObserver {
     /** Estimated size of one message's entry in a heap or table. */
     private static final int ROW_BYTES = 32;
 
+    /** The index of so few messages takes no more than the destination itself. */
+    private static final int NEGLIGIBLE_COUNT = ObjectSizeEstimates.DESTINATION / ROW_BYTES;
+
     private static final long NONE = 0;
 
     private final BacklogIndexRegistry registry;
@@ -66,6 +69,7 @@ public final class BacklogIndex implements QueueEntryObserver {
     private long addedCount;
     private boolean isPending;
     private boolean isRebuilding;
+    private boolean isAwaitingHeap;
     /** Whether entries may have been in the queue for longer than a duty cycle without being scanned. */
     private boolean isBehind;
     /** Messages up to this number were not read, and may have become due unobserved. */
@@ -113,6 +117,7 @@ public final class BacklogIndex implements QueueEntryObserver {
             isRebuilding = true;
             isBehind = true;
             markPending();
+            isAwaitingHeap = !blocksDispatch() && uncoveredBytes(queue) > 0;
         }
     }
 
@@ -121,9 +126,24 @@ public final class BacklogIndex implements QueueEntryObserver {
         return (BacklogIndex) QueueObserverView.observerOf(queue);
     }
 
+    /** The size of a queue's index, unless the heap budget has covered it with the backlog, or it is negligible. */
+    public static long uncoveredBytes(MessageQueue queue) {
+        return queue.isPaged() && queue.messageCount() > NEGLIGIBLE_COUNT ? ROW_BYTES * queue.messageCount() : 0;
+    }
+
+    /** Whether the rebuild must not begin until its {@link #uncoveredBytes} have been charged. */
+    public boolean isAwaitingHeap() {
+        return isAwaitingHeap;
+    }
+
+    /** Lets the rebuild begin. */
+    public void onHeapCharged() {
+        isAwaitingHeap = false;
+    }
+
     /** Counts the index against the heap budget, including keys that unscanned messages may add. */
     public void count(HeapBudget.Tally tally) {
-        long rowCount = queue.messageCount() + byNumber.size() + arrivalsUs.size();
+        long rowCount = (isAwaitingHeap ? 0 : queue.messageCount()) + byNumber.size() + arrivalsUs.size();
         tally.add(ObjectSizeEstimates.DESTINATION
                 + ROW_BYTES * rowCount
                 + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount : 0));

@@ -5,6 +5,7 @@ import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
@@ -27,6 +28,20 @@ public final class BacklogIndexRegistry {
     public BacklogIndexRegistry(DestinationPolicyResolver policies, MessageAges ages) {
         this.ages = ages;
         this.policies = policies;
+    }
+
+    /** The heap that the queues of a destination need for new indexes if it is given these limits. */
+    public static long newIndexBytes(List<MessageQueue> queues, DestinationLimits limits) {
+        BacklogEvictionRules rules = new BacklogEvictionRules(limits, "");
+        return queues.stream()
+                .filter(queue -> BacklogIndex.of(queue) == null
+                        && (isWildcard(queue.fullName()) ? rules.isAny() : rules.isOrdered()))
+                .mapToLong(BacklogIndex::uncoveredBytes)
+                .sum();
+    }
+
+    private static boolean isWildcard(QueueName name) {
+        return name.isTopic() && NamePattern.isPattern(name.destination());
     }
 
     MessageAges ages() {
@@ -60,7 +75,7 @@ public final class BacklogIndexRegistry {
 
     /** Called when the properties of a destination that feeds this queue have changed. */
     private void update(MessageQueue queue, QueueName changed) {
-        if (changed.isTopic() && NamePattern.isPattern(changed.destination())) {
+        if (isWildcard(changed)) {
             return;
         }
         BacklogIndex index = BacklogIndex.of(queue);
@@ -80,7 +95,7 @@ public final class BacklogIndexRegistry {
         BacklogEvictionRules rules = null;
         boolean isKeyed;
         boolean isNeeded;
-        if (name.isTopic() && NamePattern.isPattern(name.destination())) {
+        if (isWildcard(name)) {
             NamePattern pattern = NamePattern.of(name.destination());
             isKeyed = policies.topicsWithProperties(pattern)
                     .anyMatch(topic -> rules(topic, true).isKeyed());

@@ -9,14 +9,23 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
 public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSource {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(BacklogIndexUpdater.class);
+
+    /** How often a postponed rebuild is reconsidered, which may take a census. */
+    private static final int RETRY_MS = 100;
+
     /** How many older entries one run scans, over all queues. */
     private static final int SCAN_LIMIT = 1_000;
 
@@ -26,35 +35,46 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     private static final int NEW_ENTRY_LIMIT = 50_000;
 
     private final Queue<BacklogIndex> pending;
+    /** Indexes of paged backlogs for which the heap budget has no room until consumers have drained enough. */
+    private final List<BacklogIndex> postponed = new ArrayList<>();
+
     private final DeliveryScheduler deliveries;
     private final SentMessageRouter router;
     private final JournalEffectWriter effects;
+    private final HeapBudget heap;
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList removed = new LongArrayList();
     private final QueueEntryVisitor onReplaced = this::replace;
     private boolean isInFlightRemoved;
+    private long retriedMs;
 
     public BacklogIndexUpdater(
             BacklogIndexRegistry backlogs,
             DeliveryScheduler deliveries,
             SentMessageRouter router,
             JournalEffectWriter effects,
+            HeapBudget heap,
             EpochClock clock) {
         this.pending = backlogs.toCatchUp();
         this.deliveries = deliveries;
         this.router = router;
         this.effects = effects;
+        this.heap = heap;
         this.clock = clock;
     }
 
     /** Does a bounded amount of work, and returns whether there was any. No record group may be open. */
     public boolean run() {
+        retryPostponed();
         int count = pending.size();
         int left = SCAN_LIMIT;
+
         for (int i = 0; i < count; i++) {
             BacklogIndex index = pending.remove();
-            if (index.isCurrent()) {
+            if (index.isCurrent() && index.isAwaitingHeap() && !tryCharge(index)) {
+                postpone(index);
+            } else if (index.isCurrent()) {
                 int added = (int) Math.min(NEW_ENTRY_LIMIT, index.takeAddedCount());
                 // One extra, so that the scan detects its end.
                 int scanned = catchUp(index, added + left + 1);
@@ -62,6 +82,32 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
             }
         }
         return count > 0;
+    }
+
+    private boolean tryCharge(BacklogIndex index) {
+        boolean isCharged = heap.tryCharge(HeapBudget.Use.DRAINING, BacklogIndex.uncoveredBytes(index.queue()));
+        if (isCharged) {
+            index.onHeapCharged();
+        }
+        return isCharged;
+    }
+
+    private void postpone(BacklogIndex index) {
+        postponed.add(index);
+        LOGGER.warn(
+                "limits evict nothing until the backlog is smaller, its index does not fit the heap budget: queue={}"
+                        + " neededBytes={} budget={} setting=limits.heap",
+                index.queue().name(),
+                BacklogIndex.uncoveredBytes(index.queue()),
+                heap.limit());
+    }
+
+    private void retryPostponed() {
+        // The clock may be set back.
+        if (!postponed.isEmpty() && Math.abs(clock.time() - retriedMs) >= RETRY_MS) {
+            retriedMs = clock.time();
+            postponed.removeIf(index -> !index.isCurrent() || tryCharge(index) && pending.add(index));
+        }
     }
 
     private int catchUp(BacklogIndex index, int limit) {

@@ -88,7 +88,11 @@ public final class MessageRemover {
 
     /** Drops all messages of a deleted queue. None may still be in flight. */
     void discard(MessageQueue queue) {
-        queue.forEach(this::releaseStorage);
+        queue.forEachChunk(chunk -> {
+            if (!chunk.isPagedOut() || !references.tryReleaseAll(chunk)) {
+                chunk.forEachLive(index -> releaseStorage(chunk, index));
+            }
+        });
         queue.retire();
     }
 

@@ -75,7 +75,12 @@ public final class DestinationPolicyResolver {
 
     /** The destination's effective limits. */
     public DestinationLimits limits(String name, boolean isTopic) {
-        return properties(name, isTopic).over(settings.limits(name));
+        return limits(name, properties(name, isTopic));
+    }
+
+    /** The limits that a destination would have with these properties. */
+    public DestinationLimits limits(String name, DestinationProperties properties) {
+        return properties.over(settings.limits(name));
     }
 
     /** The topics that match a pattern and have properties. */

@@ -115,7 +115,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     /** A catch-up that started with new message numbers continues with new ones. */
     private static boolean hasLaterMessage(MessageQueue queue, long number) {
         boolean[] isAny = {false};
-        queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.number(chunk.size() - 1) > number);
+        queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.lastNumber() > number);
         return isAny[0];
     }
 

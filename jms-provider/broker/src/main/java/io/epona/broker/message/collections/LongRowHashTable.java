@@ -1,5 +1,7 @@
 package io.epona.broker.message.collections;
 
+import java.util.function.IntConsumer;
+
 /**
  * An open-addressing hash table from non-zero keys to fixed-width rows of longs, stored in one array. After a rebuild
  * it takes twice the size of its rows, or 1.6 times if there are many. Rows cannot be removed individually; obsolete
@@ -101,6 +103,15 @@ public final class LongRowHashTable {
         }
     }
 
+    /** Visits all rows. The visitor must not add any. */
+    public void forEachRow(IntConsumer visitor) {
+        for (int row = 0; row < cells.length; row += width) {
+            if (cells[row] != 0) {
+                visitor.accept(row);
+            }
+        }
+    }
+
     /** Removes all rows and releases the array. */
     public void clear() {
         cells = EMPTY;
@@ -108,7 +119,7 @@ public final class LongRowHashTable {
         count = 0;
     }
 
-    /** @param column starts at 1, because column 0 is the key */
+    /** @param column 0 is the key */
     public long get(int row, int column) {
         return cells[row + column];
     }

@@ -16,7 +16,11 @@ final class BusyGroupSkippedMessages {
     private static final int NONE = 0;
 
     private static final int INITIAL_CAPACITY = 16;
+    private static final int SHRINK_RATIO = 4;
 
+    private static final int NODE_BYTES = Long.BYTES + 2 * Integer.BYTES;
+
+    private final MessageQueue queue;
     private final LongPredicate isReady;
     private final LongRowHashTable rings = new LongRowHashTable(RINGS_WIDTH);
     private long[] numbers = new long[INITIAL_CAPACITY];
@@ -27,8 +31,20 @@ final class BusyGroupSkippedMessages {
     private int count;
 
     /** @param isReady tests by number whether a message is present and ready */
-    BusyGroupSkippedMessages(LongPredicate isReady) {
+    BusyGroupSkippedMessages(MessageQueue queue, LongPredicate isReady) {
+        this.queue = queue;
         this.isReady = isReady;
+    }
+
+    long heapBytes() {
+        return (long) numbers.length * NODE_BYTES + (long) rings.capacity() * RINGS_WIDTH * Long.BYTES;
+    }
+
+    /** Whether another message finds a free node, or room in the {@link DeliveryBudget}. */
+    boolean mayGrow() {
+        return firstFree != NONE
+                || usedTo < numbers.length
+                || queue.memory.deliveryBudget().admitsSkip(count, heapBytes(), queue);
     }
 
     private int first(int row) {
@@ -49,8 +65,9 @@ final class BusyGroupSkippedMessages {
 
     /** The number of the group's first message that is still ready, or 0. */
     long first(long key) {
-        int row = rings.find(key);
-        while (row != LongRowHashTable.NOT_FOUND && count > 0 && first(row) != NONE) {
+        for (int row = rings.find(key);
+                row != LongRowHashTable.NOT_FOUND && first(row) != NONE;
+                row = rings.find(key)) {
             long number = numbers[first(row)];
             if (isReady.test(number)) {
                 return number;
@@ -63,6 +80,12 @@ final class BusyGroupSkippedMessages {
 
     /** Adds a message unless it is present. */
     void add(long key, long number) {
+        long before = heapBytes();
+        insert(key, number);
+        queue.memory.deliveryBudget().addGroupBytes(heapBytes() - before);
+    }
+
+    private void insert(long key, long number) {
         int row = rings.find(key);
         if (row == LongRowHashTable.NOT_FOUND) {
             if (rings.isFull()) {
@@ -146,17 +169,41 @@ final class BusyGroupSkippedMessages {
         }
         next[removed] = firstFree;
         firstFree = removed;
-        if (--count == 0 && numbers.length > INITIAL_CAPACITY) {
-            clear();
+        if (--count < numbers.length / SHRINK_RATIO && numbers.length > INITIAL_CAPACITY) {
+            shrink();
         }
     }
 
-    private void clear() {
-        rings.clear();
-        numbers = new long[INITIAL_CAPACITY];
-        next = new int[INITIAL_CAPACITY];
-        previous = new int[INITIAL_CAPACITY];
+    /** Copies the lists into smaller arrays. This changes all rows and nodes. */
+    private void shrink() {
+        long before = heapBytes();
+        long[] formerNumbers = numbers;
+        int[] formerNext = next;
+        int capacity = Math.max(INITIAL_CAPACITY, 2 * count);
+        numbers = new long[capacity];
+        next = new int[capacity];
+        previous = new int[capacity];
         usedTo = 1;
         firstFree = NONE;
+        rings.rebuild(0, row -> first(row) != NONE && copyList(row, formerNumbers, formerNext));
+        queue.memory.deliveryBudget().addGroupBytes(heapBytes() - before);
+    }
+
+    /** Returns true, so that the row is kept. */
+    private boolean copyList(int row, long[] formerNumbers, int[] formerNext) {
+        int start = usedTo;
+        int node = first(row);
+        do {
+            numbers[usedTo] = formerNumbers[node];
+            next[usedTo] = usedTo + 1;
+            previous[usedTo] = usedTo - 1;
+            usedTo++;
+            node = formerNext[node];
+        } while (node != first(row));
+        int last = usedTo - 1;
+        next[last] = start;
+        previous[start] = last;
+        setEnds(row, start, last);
+        return true;
     }
 }

@@ -150,9 +150,14 @@ final class ConsumerDispatcher {
             isExclusive = isNowExclusive;
             exclusiveConsumer = null;
             chooseExclusiveConsumer();
-            attached.forEach(this::add);
-            onWork.run();
+            enqueueAll();
         }
+    }
+
+    /** Enqueues all consumers that can accept a message, and has the queue dispatched. */
+    void enqueueAll() {
+        attached.forEach(this::add);
+        onWork.run();
     }
 
     /** Chooses the next exclusive consumer: the highest priority, and among equals the first attached. */
@@ -222,6 +227,15 @@ final class ConsumerDispatcher {
         for (QueueConsumer consumer : selectiveConsumers) {
             consumer.cursor().onReturned(chunk, index);
         }
+    }
+
+    /** The heap size of the messages that selective consumers have skipped. */
+    long skippedBytes() {
+        long bytes = 0;
+        for (QueueConsumer consumer : selectiveConsumers) {
+            bytes += consumer.cursor().skippedBytes();
+        }
+        return bytes;
     }
 
     boolean hasSelective() {
@@ -343,6 +357,9 @@ final class ConsumerDispatcher {
                 return dispatch(turn, taker, chunk, index);
             } else if (turn.budget().isSpent()) {
                 turn.noteUnfinished();
+                return false;
+            } else if (!lane.maySkip()) {
+                // The queue waits for this group, whose owner gets its messages as before.
                 return false;
             }
             turn.budget().chargeEntry();

@@ -30,7 +30,7 @@ public final class CpuCachePrefetcher {
         }
         for (MessageQueue queue : queues) {
             QueueEntryChunk last = last(queue);
-            sum += last == null ? 0 : (int) last.number(0);
+            sum += last == null ? 0 : (int) last.firstNumber();
         }
         fetched += sum;
     }

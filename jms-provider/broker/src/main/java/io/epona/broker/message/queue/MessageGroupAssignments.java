@@ -16,6 +16,7 @@ import java.util.List;
  */
 final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static final int WIDTH = 3;
+    private static final int KEY = 0;
     /** Column: the owner's number in the high half, {@link #assignedEpoch} in the low half. */
     private static final int OWNER = 1;
     /** Column: the count of in-flight messages in the high half, of blocking messages in the low half. */
@@ -72,6 +73,16 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** Heap size of the rows that are kept even if no group is active. */
     long spareBytes() {
         return (long) Math.min(table.capacity(), 2 * SPARE_CAPACITY) * WIDTH * Long.BYTES;
+    }
+
+    /** Estimated heap size of the rows of active groups. */
+    long activeBytes() {
+        return (long) activeCount * DeliveryBudget.GROUP_BYTES;
+    }
+
+    private void countActive(QueueEntryChunk chunk, int change) {
+        activeCount += change;
+        chunk.lane().memory().deliveryBudget().addGroupBytes((long) change * DeliveryBudget.GROUP_BYTES);
     }
 
     private int owner(int row) {
@@ -194,7 +205,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static long load(QueueEntryChunk chunk, int index) {
         return switch (chunk.state(index)) {
             case LOCKED -> MessageGroupKey.isHeld(chunk.group(index)) ? ONE_WAITING : ONE_IN_FLIGHT;
-            case DELAYED -> chunk.isAwaitingRedelivery(index) ? ONE_WAITING : 0;
+            case DELAYED -> QueueEntryDeadlines.isAwaitingRedelivery(chunk, index) ? ONE_WAITING : 0;
             case READY, GONE -> 0;
         };
     }
@@ -207,7 +218,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             int row = table.find(MessageGroupKey.key(group));
             long counts = table.get(row, COUNTS) - load;
             table.set(row, COUNTS, counts);
-            activeCount -= counts == 0 ? 1 : 0;
+            countActive(chunk, counts == 0 ? -1 : 0);
             chunk.setGroup(index, MessageGroupKey.withHeld(group, false));
         }
     }
@@ -222,7 +233,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         int row = load == 0 ? table.find(key) : findOrAdd(key);
         long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
         if (load != 0) {
-            activeCount += counts == 0 ? 1 : 0;
+            countActive(chunk, counts == 0 ? 1 : 0);
             table.set(row, COUNTS, counts + load);
         } else if (row != LongRowHashTable.NOT_FOUND && counts == 0 && chunk.state(index) == QueueEntryState.READY) {
             setOwner(row, owner(row), -Math.abs(assignedEpoch(row)));
@@ -422,14 +433,21 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** Called when a consumer may continue with its groups without settling its messages first. */
     void offerOwnGroups(QueueConsumer consumer) {
-        // The consumer may have millions in flight, and report starvation every time it waits.
-        if (hasSkipped()) {
-            consumer.forEachInFlight(this::offerGroupOf);
+        // The consumer may have millions in flight, most of them paged out, and report starvation every time it waits.
+        if (!hasSkipped()) {
+            return;
+        } else if (consumer.inFlightCount() < table.capacity()) {
+            consumer.forEachInFlight((chunk, index) -> offerAndWake(MessageGroupKey.key(chunk.group(index))));
+        } else {
+            table.forEachRow(row -> {
+                if (table.get(row, COUNTS) != 0 && owner(row) == consumer.groupOwner()) {
+                    offerAndWake(table.get(row, KEY));
+                }
+            });
         }
     }
 
-    private void offerGroupOf(QueueEntryChunk chunk, int index) {
-        long key = MessageGroupKey.key(chunk.group(index));
+    private void offerAndWake(long key) {
         if (key != MessageGroupKey.NONE && offer(key)) {
             onWork.run();
         }

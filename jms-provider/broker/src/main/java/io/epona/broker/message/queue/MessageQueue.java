@@ -18,7 +18,7 @@ public final class MessageQueue {
     private final boolean isDurable;
     private final Consumer<MessageQueue> onWork;
     final DeadlineHeap<QueueEntryChunk> deadlines;
-    final SparseChunkCompactor compactor;
+    final QueueMemory memory;
     final QueuePriorityLane[] lanes = new QueuePriorityLane[PRIORITIES];
     private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
     private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
@@ -37,9 +37,15 @@ public final class MessageQueue {
     long addedCount;
     QueueEntryObserver observer;
 
-    /** Creates a JMS queue with a deadline heap and a compactor of its own, which no duty cycle runs. */
+    /** Creates a JMS queue that is not paged, and whose deadlines and compaction no duty cycle runs. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
-        this(number, QueueName.ofQueue(name), isDurable, onWork, new DeadlineHeap<>(), new SparseChunkCompactor());
+        this(
+                number,
+                QueueName.ofQueue(name),
+                isDurable,
+                onWork,
+                new DeadlineHeap<>(),
+                new QueueMemory(QueueMemorySettings.UNPAGED));
     }
 
     /**
@@ -49,7 +55,7 @@ public final class MessageQueue {
      * @param isDurable whether its persistent messages survive a restart
      * @param onWork called when there may be something to dispatch
      * @param deadlines where its chunks wait until {@link QueueEntryDeadlines#onDeadline} is due
-     * @param compactor where its sparse chunks are listed
+     * @param memory shared by all queues of the broker
      */
     public MessageQueue(
             int number,
@@ -57,13 +63,13 @@ public final class MessageQueue {
             boolean isDurable,
             Consumer<MessageQueue> onWork,
             DeadlineHeap<QueueEntryChunk> deadlines,
-            SparseChunkCompactor compactor) {
+            QueueMemory memory) {
         this.number = number;
         this.name = name;
         this.isDurable = isDurable;
         this.onWork = onWork;
         this.deadlines = deadlines;
-        this.compactor = compactor;
+        this.memory = memory;
     }
 
     /** The queue that a chunk belongs to. */
@@ -91,6 +97,11 @@ public final class MessageQueue {
         return isDurable;
     }
 
+    /** See {@link QueueMemory#isPaged}. */
+    public boolean isPaged() {
+        return memory.isPaged();
+    }
+
     /** The number of messages, including those in flight. */
     public long messageCount() {
         return messageCount;
@@ -108,10 +119,12 @@ public final class MessageQueue {
 
     /** Permanently empties a deleted queue: a stale reference finds no entry in it and cannot add one. */
     public void retire() {
+        // An XA branch may still hold messages, and never settles those of a deleted queue.
+        memory.deliveryBudget().onReleased(isDiscarded ? 0 : lockedCount());
         isDiscarded = true;
         forEachChunk(chunk -> {
             deadlines.remove(chunk);
-            compactor.remove(chunk);
+            memory.compactor().remove(chunk);
             chunk.retire();
         });
         Arrays.fill(lanes, null);
@@ -194,7 +207,7 @@ public final class MessageQueue {
     QueuePriorityLane lane(int priority) {
         QueuePriorityLane lane = lanes[priority];
         if (lane == null) {
-            lane = new QueuePriorityLane(this, deadlines, compactor);
+            lane = new QueuePriorityLane(this, deadlines, memory);
             lane.setGroups(dispatcher.groups());
             lanes[priority] = lane;
         }
@@ -329,6 +342,12 @@ public final class MessageQueue {
     void lock(QueueEntryChunk chunk, int index) {
         chunk.lane().lock(chunk, index);
         dispatcher.onLocked();
+        memory.deliveryBudget().onLocked();
+    }
+
+    private void onReleased() {
+        memory.deliveryBudget().onReleased(1);
+        dispatcher.onReleased();
     }
 
     /** Whether the queue has no consumers and no messages in flight. */
@@ -339,7 +358,7 @@ public final class MessageQueue {
     /** Requeues an in-flight message in its original order. The caller has taken it from its holder. */
     public void requeue(QueueEntryChunk chunk, int index) {
         assert chunk.isInFlight(index);
-        dispatcher.onReleased();
+        onReleased();
         makeReady(chunk, index);
     }
 
@@ -352,7 +371,7 @@ public final class MessageQueue {
     /** Delays a message that is ready or was taken from its holder. Later messages are delivered meanwhile. */
     public void delay(QueueEntryChunk chunk, int index, long dueMs) {
         if (chunk.state(index) == QueueEntryState.LOCKED) {
-            dispatcher.onReleased();
+            onReleased();
         }
         delayedCount++;
         chunk.lane().delay(chunk, index, dueMs);
@@ -366,7 +385,7 @@ public final class MessageQueue {
 
     void removeEntry(QueueEntryChunk chunk, int index) {
         if (chunk.state(index) == QueueEntryState.LOCKED) {
-            dispatcher.onReleased();
+            onReleased();
         } else if (chunk.state(index) == QueueEntryState.DELAYED) {
             delayedCount--;
         }
@@ -396,7 +415,7 @@ public final class MessageQueue {
                 .forEach(lane -> lane.chunks().forEach(visitor));
     }
 
-    /** Visits all messages, including those in flight. The visitor must not change the queue. */
+    /** Visits all messages, including those in flight, and pages them in. The visitor must not change the queue. */
     public void forEach(QueueEntryVisitor visitor) {
         forEachChunk(chunk -> chunk.forEachLive(index -> visitor.onEntry(chunk, index)));
     }

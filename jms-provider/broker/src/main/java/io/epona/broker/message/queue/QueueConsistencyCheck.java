@@ -26,6 +26,31 @@ public final class QueueConsistencyCheck {
         this.report = report;
     }
 
+    /** Reports the shared counters that differ from the sums over all queues of a broker. Pages nothing in. */
+    public static void checkShared(QueueMemory memory, Iterable<MessageQueue> queues, Consumer<String> report) {
+        long inFlight = 0;
+        long[] pages = {0};
+        long[] cachedBytes = {0};
+        for (MessageQueue queue : queues) {
+            inFlight += queue.lockedCount();
+            queue.forEachChunk(chunk -> {
+                pages[0] += chunk.page() == null ? 0 : 1;
+                cachedBytes[0] += chunk.cachedBytes();
+            });
+        }
+        compare("in-flight count of all queues", memory.deliveryBudget().inFlightCount(), inFlight, report);
+        if (memory.isPaged()) {
+            compare("page count", memory.pager().pageCount(), pages[0], report);
+            compare("size of the queue cache", memory.pager().residentBytes(), cachedBytes[0], report);
+        }
+    }
+
+    private static void compare(String counter, long live, long recomputed, Consumer<String> report) {
+        if (live != recomputed) {
+            report.accept(counter + " differs: live=" + live + " recomputed=" + recomputed);
+        }
+    }
+
     /** Counts an attached consumer. */
     public void addConsumer() {
         consumers++;
@@ -73,7 +98,7 @@ public final class QueueConsistencyCheck {
             bytes += chunk.length(i);
             delayed += chunk.state(i) == QueueEntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
-            if (isServed && chunk.deadlineMs(i) != DeadlineHeap.NEVER && !chunk.isScheduled()) {
+            if (isServed && QueueEntryDeadlines.deadlineMs(chunk, i) != DeadlineHeap.NEVER && !chunk.isScheduled()) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }
         }

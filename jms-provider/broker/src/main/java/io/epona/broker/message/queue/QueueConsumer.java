@@ -178,7 +178,8 @@ public final class QueueConsumer {
                 && creditMessages > 0
                 && creditBytes > 0
                 && inFlight.count() < inFlightLimit
-                && sender.isWritable();
+                && sender.isWritable()
+                && queue.memory.deliveryBudget().admitsDelivery(inFlight.count(), queue);
     }
 
     /** Whether the transport accepts a message that was found for this consumer. If not, it will be found again. */

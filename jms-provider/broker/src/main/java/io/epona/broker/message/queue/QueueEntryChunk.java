@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -14,6 +15,9 @@ import java.util.function.IntConsumer;
  *
  * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
  * expiring message needs no object or timer of its own.
+ *
+ * <p>The {@link QueuePager} may drop the arrays. Methods that take an index page them in, which blocks; so each reads them
+ * after {@link #load}, and writes them after {@link #modify}.
  */
 public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** The number of slots that a handle can address. */
@@ -29,14 +33,23 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     private final QueuePriorityLane lane;
     /**
      * Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half).
+     * Null while the chunk is paged out, like the other arrays.
      */
-    private long[] fields = new long[INITIAL_CAPACITY * FIELDS];
+    long[] fields;
 
     /** Null until an entry has an expiration, a delay or a group. */
-    private OptionalEntryColumns optional;
+    OptionalEntryColumns optional;
 
     /** The entries' slots, ascending; null while they equal the indexes. */
-    private short[] slots;
+    short[] slots;
+
+    /** Null unless the page file has the current entries. */
+    private ChunkPage page;
+
+    /** False while the arrays have their first size, which is not worth a page, and if the queue is not paged. */
+    private boolean isPageable;
+
+    private int cachedBytes;
 
     /** How many slots belong to entries that compaction has dropped. */
     private short compactedCount;
@@ -48,13 +61,99 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     private int generation;
     /** Journal bytes retained by the live entries. */
     private long retainedBytes;
-    /** Bounds of all positions that the entries have had. */
+
     private long lowestPosition = Long.MAX_VALUE;
 
     private long highestPosition = Long.MIN_VALUE;
 
     QueueEntryChunk(QueuePriorityLane lane) {
+        this(lane, INITIAL_CAPACITY);
+    }
+
+    /** @param lane null for a temporary chunk, which must not outgrow its capacity */
+    QueueEntryChunk(QueuePriorityLane lane, int capacity) {
         this.lane = lane;
+        fields = new long[capacity * FIELDS];
+    }
+
+    /** Creates a chunk that is paged out. All entries of the page must be live. */
+    QueueEntryChunk(QueuePriorityLane lane, ChunkPage page) {
+        this.lane = lane;
+        size = page.summary().count();
+        liveCount = size;
+        retainedBytes = page.summary().retainedBytes();
+        isPageable = true;
+        pageOut(page);
+    }
+
+    /** Null if the queue is not paged. */
+    QueuePager pager() {
+        return lane.memory().pager();
+    }
+
+    /** Whether access to an entry would read the page file. */
+    public boolean isPagedOut() {
+        return fields == null;
+    }
+
+    /** Null unless the page file has the current entries. */
+    ChunkPage page() {
+        return page;
+    }
+
+    /** The chunk's share of the queue cache. */
+    int cachedBytes() {
+        return cachedBytes;
+    }
+
+    void setCachedBytes(int bytes) {
+        cachedBytes = bytes;
+    }
+
+    /** Drops the arrays, which this page holds. */
+    void pageOut(ChunkPage current) {
+        page = current;
+        fields = null;
+        optional = null;
+        slots = null;
+        cachedBytes = 0;
+        lowestPosition = current.summary().lowestPosition();
+        highestPosition = current.summary().highestPosition();
+    }
+
+    /**
+     * Has a task run when this paged-out chunk is next paged in, before anyone else sees an entry. The task must not use
+     * another chunk. It does not run if the queue is deleted first.
+     */
+    public void deferUntilPagedIn(Consumer<QueueEntryChunk> task) {
+        assert isPagedOut();
+        page.defer(task);
+    }
+
+    private void load() {
+        if (fields == null) {
+            pager().pageIn(this);
+        }
+    }
+
+    private void modify() {
+        if (page != null) {
+            load();
+            freePage();
+        }
+    }
+
+    private void freePage() {
+        if (page != null) {
+            pager().free(page);
+            page = null;
+        }
+    }
+
+    private void updateCache() {
+        if (isPageable) {
+            pager().onChanged(this);
+        }
     }
 
     /** The number of slots that have been used. */
@@ -77,12 +176,12 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         return retainedBytes;
     }
 
-    /** A lower bound of the entries' positions. */
+    /** A lower bound of the live entries' positions; exact while the chunk is paged out. */
     public long lowestPosition() {
         return lowestPosition;
     }
 
-    /** An upper bound of the entries' positions. */
+    /** An upper bound of the live entries' positions. */
     public long highestPosition() {
         return highestPosition;
     }
@@ -101,11 +200,12 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     long firstNumber() {
-        return number(0);
+        return fields == null ? page.summary().firstNumber() : fields[0];
     }
 
-    long lastNumber() {
-        return number(size - 1);
+    /** The number of the last entry, even if that was removed. */
+    public long lastNumber() {
+        return fields == null ? page.summary().lastNumber() : number(size - 1);
     }
 
     void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
@@ -118,6 +218,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Returns a non-negative reference to an entry, for callers that keep it beyond the current call. */
     public int handle(int index) {
+        load();
         return generation | (slots == null ? index : slots[index]);
     }
 
@@ -127,6 +228,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
      * @throws IllegalStateException if the entry was removed, even if its slot has been reused
      */
     public int resolve(int handle) {
+        load();
         int slot = handle & SLOT_MASK;
         int index = slots == null ? slot : Arrays.binarySearch(slots, 0, size, (short) slot);
         if ((handle & ~SLOT_MASK) != generation || index < 0 || isGone(index)) {
@@ -138,6 +240,14 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Marks all entries as removed because the queue was deleted. */
     void retire() {
+        if (isPagedOut()) {
+            // There is no need to read the entries: without slots, every handle is stale.
+            freePage();
+            fields = new long[FIELDS];
+            liveCount = 0;
+            retainedBytes = 0;
+            clear();
+        }
         forEachLive(index -> changeState(index, QueueEntryState.GONE));
     }
 
@@ -152,6 +262,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Gives each entry its index as its slot, which invalidates all handles. */
     void resetSlots() {
+        modify();
         generation = generation + CAPACITY & Integer.MAX_VALUE;
         slots = null;
         compactedCount = 0;
@@ -159,7 +270,9 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Inserts a ready entry before the one at an index. The chunk must have a free slot. */
     void insert(int index, long number, long position, int length, long expirationMs, int newTraits) {
-        if (size == capacity()) {
+        modify();
+        boolean isGrowing = size == capacity();
+        if (isGrowing) {
             resize(Math.min(CAPACITY, size * 2));
         }
         if (slots != null) {
@@ -175,6 +288,9 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         size++;
         liveCount++;
         retainedBytes += share(index);
+        if (isGrowing || liveCount == 1) {
+            updateCache();
+        }
     }
 
     /**
@@ -182,6 +298,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
      * that {@link #lastNumber} never decreases.
      */
     void compact() {
+        modify();
         short[] keptSlots = new short[liveCount + 1];
         int kept = 0;
         for (int i = 0; i < size; i++) {
@@ -194,9 +311,10 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         size = kept;
         slots = keptSlots;
         resize(kept);
+        updateCache();
     }
 
-    /** Heap size of the arrays. */
+    /** Heap size of the arrays of a resident chunk. */
     int arrayBytes() {
         return fields.length * Long.BYTES
                 + (optional == null ? 0 : optional.heapBytes())
@@ -221,10 +339,12 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     private int traitsWithState(int index) {
+        load();
         return (int) fields[index * FIELDS + REST];
     }
 
     private void setTraits(int index, int newTraits) {
+        modify();
         int at = index * FIELDS + REST;
         fields[at] = fields[at] & ~TRAITS_MASK | newTraits & TRAITS_MASK;
     }
@@ -237,6 +357,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     private void resize(int capacity) {
+        isPageable = pager() != null;
         fields = Arrays.copyOf(fields, capacity * FIELDS);
         optional = optional == null ? null : optional.copy(0, capacity);
         slots = slots == null ? null : Arrays.copyOf(slots, capacity);
@@ -251,8 +372,10 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Overwrites an entry, even a removed one, and makes it ready. For {@link QueueRecovery}. */
     void overwrite(int index, long position, int length, int newTraits) {
+        modify();
         if (isGone(index)) {
             liveCount++;
+            updateCache();
         } else {
             retainedBytes -= share(index);
         }
@@ -262,6 +385,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Moves the upper half of the entries to a new chunk. The slots must have been reset. */
     QueueEntryChunk split() {
+        modify();
         int half = size / 2;
         QueueEntryChunk upper = new QueueEntryChunk(lane);
         upper.size = size - half;
@@ -276,11 +400,17 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         retainedBytes -= upper.retainedBytes;
         size = half;
         resize(half);
+        updateCache();
+        upper.isPageable = isPageable;
+        upper.updateCache();
         return upper;
     }
 
     /** The index of the entry with this number, or {@code -(insertion point) - 1} if there is none. */
     int indexOf(long number) {
+        if (isPagedOut() && (number < firstNumber() || number > lastNumber())) {
+            return number < firstNumber() ? -1 : -size - 1;
+        }
         int low = 0;
         int high = size - 1;
         while (low <= high) {
@@ -304,7 +434,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     /** Visits the indexes of the entries that have not been removed. */
-    void forEachLive(IntConsumer visitor) {
+    public void forEachLive(IntConsumer visitor) {
         for (int i = 0; i < size; i++) {
             if (!isGone(i)) {
                 visitor.accept(i);
@@ -335,44 +465,36 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         if (next == QueueEntryState.GONE) {
             liveCount--;
             retainedBytes -= share(index);
+            if (liveCount == 0) {
+                updateCache();
+            }
         }
     }
 
     void delay(int index, long dueMs) {
+        assert dueMs != 0;
         changeState(index, QueueEntryState.DELAYED);
         if (optional().duesMs == null) {
             optional.duesMs = new long[capacity()];
+            updateCache();
         }
         optional.duesMs[index] = dueMs;
     }
 
     void setExpiration(int index, long expirationMs) {
         if (expirationMs != expirationMs(index)) {
+            modify();
             if (optional().expirationsMs == null) {
                 optional.expirationsMs = new long[capacity()];
+                updateCache();
             }
             optional.expirationsMs[index] = expirationMs;
         }
     }
 
-    /** When an entry becomes due or expires, or {@link DeadlineHeap#NEVER}. */
-    long deadlineMs(int index) {
-        QueueEntryState state = state(index);
-        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
-            return DeadlineHeap.NEVER;
-        }
-        long expirationMs = expirationMs(index);
-        long endMs = expirationMs == 0 ? DeadlineHeap.NEVER : expirationMs;
-        return state == QueueEntryState.DELAYED ? Math.min(endMs, dueMs(index)) : endMs;
-    }
-
-    /** Whether a message is waiting for redelivery and does not expire before then. */
-    boolean isAwaitingRedelivery(int index) {
-        return state(index) == QueueEntryState.DELAYED && deliveryCount(index) > 0 && !isExpired(index, dueMs(index));
-    }
-
     /** Whether any entry can have a deadline. */
     boolean mayHaveDeadlines() {
+        load();
         return optional != null && (optional.expirationsMs != null || optional.duesMs != null);
     }
 
@@ -383,6 +505,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Updates an entry whose message was moved, and may now be shared by fewer queues. */
     public void relocate(int index, long position, int shares) {
+        modify();
         boolean isLive = !isGone(index);
         retainedBytes -= isLive ? share(index) : 0;
         setPosition(index, position);
@@ -409,21 +532,25 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** The message number, assigned by the broker. */
     public long number(int index) {
+        load();
         return fields[index * FIELDS];
     }
 
     /** The message's journal position or, if negative, the complement of its memory handle. */
     public long position(int index) {
+        load();
         return fields[index * FIELDS + POSITION];
     }
 
     /** Length of the encoded message. */
     public int length(int index) {
+        load();
         return (int) (fields[index * FIELDS + REST] >>> Integer.SIZE);
     }
 
     /** The expiration time, or 0 for never. */
     public long expirationMs(int index) {
+        load();
         return optional == null || optional.expirationsMs == null ? 0 : optional.expirationsMs[index];
     }
 
@@ -435,13 +562,16 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** The message's group: see {@link MessageGroupKey}. */
     public long group(int index) {
+        load();
         return optional == null || optional.groups == null ? MessageGroupKey.NONE : optional.groups[index];
     }
 
     void setGroup(int index, long group) {
         if (group != group(index)) {
+            modify();
             if (optional().groups == null) {
                 optional.groups = new long[capacity()];
+                updateCache();
             }
             optional.groups[index] = group;
         }

@@ -12,6 +12,24 @@ public final class QueueEntryDeadlines {
 
     private QueueEntryDeadlines() {}
 
+    /** When an entry becomes due or expires, or {@link DeadlineHeap#NEVER}. */
+    static long deadlineMs(QueueEntryChunk chunk, int index) {
+        QueueEntryState state = chunk.state(index);
+        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
+            return DeadlineHeap.NEVER;
+        }
+        long expirationMs = chunk.expirationMs(index);
+        long endMs = expirationMs == 0 ? DeadlineHeap.NEVER : expirationMs;
+        return state == QueueEntryState.DELAYED ? Math.min(endMs, chunk.dueMs(index)) : endMs;
+    }
+
+    /** Whether a message is waiting for redelivery and does not expire before then. */
+    static boolean isAwaitingRedelivery(QueueEntryChunk chunk, int index) {
+        return chunk.state(index) == QueueEntryState.DELAYED
+                && chunk.deliveryCount(index) > 0
+                && !chunk.isExpired(index, chunk.dueMs(index));
+    }
+
     static boolean isAwaitingDeadLetter(QueueEntryChunk chunk, int index) {
         return chunk.dueMs(index) == DEAD_LETTER_DUE_MS && chunk.deliveryCount(index) > 0;
     }
@@ -21,7 +39,7 @@ public final class QueueEntryDeadlines {
         if (chunk.mayHaveDeadlines()) {
             long earliestMs = DeadlineHeap.NEVER;
             for (int i = 0; i < chunk.size(); i++) {
-                earliestMs = Math.min(earliestMs, chunk.deadlineMs(i));
+                earliestMs = Math.min(earliestMs, deadlineMs(chunk, i));
             }
             deadlines.schedule(chunk, earliestMs);
         }
@@ -41,7 +59,7 @@ public final class QueueEntryDeadlines {
             QueueEntryVisitor onExpired,
             QueueEntryVisitor onDeadLetter) {
         for (int i = 0; i < chunk.size(); i++) {
-            if (chunk.deadlineMs(i) > nowMs) {
+            if (deadlineMs(chunk, i) > nowMs) {
                 continue;
             }
             boolean isDeadLetter = isAwaitingDeadLetter(chunk, i);

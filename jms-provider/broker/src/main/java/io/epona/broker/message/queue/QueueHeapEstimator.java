@@ -3,35 +3,49 @@ package io.epona.broker.message.queue;
 import java.util.function.LongConsumer;
 
 /**
- * Estimates the heap size of a queue's entries from their arrays, so removed entries count until compaction. It
- * includes a reserve for delivery: draining a full broker must not exceed the heap budget. Event loop only.
+ * Estimates the heap size of a queue's entries from their arrays, so removed entries count until compaction. A queue that
+ * is not paged includes a reserve for delivery: draining a full broker must not exceed the heap budget. Event loop only.
  */
 public final class QueueHeapEstimator {
     private static final int LANE = 128;
     private static final int CHUNK = 128;
 
-    /** Per in-flight message, in a ring that grows by half. */
-    private static final int DELIVERY_RESERVE = 24;
-
-    /** Per message skipped while its group is busy, or per row of a busy group. */
-    private static final int GROUP_RESERVE = 40;
-
     private QueueHeapEstimator() {}
 
-    /** Reports the size of each part of the queue. */
+    /** Reports the size of each part of the queue, except what the {@link QueuePager} and {@link DeliveryBudget} count. */
     public static void count(MessageQueue queue, LongConsumer bytes) {
         MessageGroupAssignments groups = queue.dispatcher().groups();
-        int reserve = DELIVERY_RESERVE + (groups == null ? 0 : GROUP_RESERVE);
+        int reserve = DeliveryBudget.IN_FLIGHT_BYTES + (groups == null ? 0 : DeliveryBudget.GROUP_BYTES);
         if (groups != null) {
             bytes.accept(groups.spareBytes());
         }
         for (QueuePriorityLane lane : queue.lanes) {
-            if (lane != null) {
+            if (lane != null && queue.isPaged()) {
+                bytes.accept(LANE + (long) CHUNK * lane.chunks().size() + uncachedBytes(lane.last()));
+            } else if (lane != null) {
                 bytes.accept(LANE);
                 lane.chunks()
                         .forEach(
                                 chunk -> bytes.accept(CHUNK + chunk.arrayBytes() + (long) reserve * chunk.liveCount()));
             }
         }
+    }
+
+    /** The last chunk of a lane is outside the cache while it is tiny or empty. */
+    private static int uncachedBytes(QueueEntryChunk last) {
+        return last == null || last.isPagedOut() || last.cachedBytes() > 0 ? 0 : last.arrayBytes();
+    }
+
+    /** The size of the queue's active groups and skipped messages. */
+    public static long groupBytes(MessageQueue queue) {
+        MessageGroupAssignments groups = queue.dispatcher().groups();
+        if (groups == null) {
+            return 0;
+        }
+        long bytes = groups.activeBytes() + queue.dispatcher().skippedBytes();
+        for (QueuePriorityLane lane : queue.lanes) {
+            bytes += lane == null ? 0 : lane.skippedBytes();
+        }
+        return bytes;
     }
 }

@@ -30,7 +30,8 @@ final class QueuePriorityLane {
     private boolean isHidden;
     private Object owner;
     private DeadlineHeap<QueueEntryChunk> deadlines;
-    private SparseChunkCompactor compactor;
+    private final QueueMemory memory;
+    private final SparseChunkCompactor compactor;
     /** Null if no message of the queue has ever had a group. */
     private MessageGroupEntryListener groups;
     /** Grouped messages that the cursor has skipped; null until the first one. */
@@ -41,8 +42,14 @@ final class QueuePriorityLane {
     private long observedNumber;
 
     /** @param owner the lane's queue, as returned by {@link MessageQueue#of} */
-    QueuePriorityLane(Object owner, DeadlineHeap<QueueEntryChunk> deadlines, SparseChunkCompactor compactor) {
-        moveTo(owner, deadlines, compactor);
+    QueuePriorityLane(Object owner, DeadlineHeap<QueueEntryChunk> deadlines, QueueMemory memory) {
+        this.memory = memory;
+        this.compactor = memory.compactor();
+        moveTo(owner, deadlines);
+    }
+
+    QueueMemory memory() {
+        return memory;
     }
 
     QueueChunkList chunks() {
@@ -58,11 +65,10 @@ final class QueuePriorityLane {
         return owner;
     }
 
-    /** Transfers the lane to another queue during recovery. */
-    void moveTo(Object newOwner, DeadlineHeap<QueueEntryChunk> newDeadlines, SparseChunkCompactor newCompactor) {
+    /** Transfers the lane to another queue of the same broker during recovery. */
+    void moveTo(Object newOwner, DeadlineHeap<QueueEntryChunk> newDeadlines) {
         owner = newOwner;
         deadlines = newDeadlines;
-        compactor = newCompactor;
     }
 
     void setGroups(MessageGroupEntryListener newGroups) {
@@ -212,6 +218,9 @@ final class QueuePriorityLane {
 
     private boolean moveCursorToReady() {
         while (cursorChunk != null) {
+            if (isAllDelayedOnDisk(cursorChunk)) {
+                cursorIndex = cursorChunk.size();
+            }
             while (cursorIndex < cursorChunk.size()) {
                 if (cursorChunk.state(cursorIndex) == QueueEntryState.READY) {
                     return true;
@@ -224,6 +233,10 @@ final class QueuePriorityLane {
             advanceCursorChunk();
         }
         return false;
+    }
+
+    private static boolean isAllDelayedOnDisk(QueueEntryChunk chunk) {
+        return chunk.isPagedOut() && chunk.page().isAllDelayed();
     }
 
     private void advanceCursorChunk() {
@@ -302,6 +315,15 @@ final class QueuePriorityLane {
         }
     }
 
+    /** Whether the {@link DeliveryBudget} has room to skip another message. */
+    boolean maySkip() {
+        return skipped == null || skipped.mayGrow();
+    }
+
+    long skippedBytes() {
+        return skipped == null ? 0 : skipped.heapBytes();
+    }
+
     /** Skips the message that was found last, because its group is busy. */
     void skip(QueueEntryChunk chunk, int index) {
         if (chunk == cursorChunk && index == cursorIndex) {
@@ -310,7 +332,7 @@ final class QueuePriorityLane {
             requeued.removeThrough(chunk.number(index));
         }
         if (skipped == null) {
-            skipped = new BusyGroupSkippedMessages(this::isReady);
+            skipped = new BusyGroupSkippedMessages(MessageQueue.of(chunk), this::isReady);
         }
         skipped.add(MessageGroupKey.key(chunk.group(index)), chunk.number(index));
     }
@@ -355,7 +377,7 @@ final class QueuePriorityLane {
 
     /** Ensures that the chunk is scheduled no later than this entry's deadline. */
     void scheduleDeadline(QueueEntryChunk chunk, int index) {
-        deadlines.schedule(chunk, chunk.deadlineMs(index));
+        deadlines.schedule(chunk, QueueEntryDeadlines.deadlineMs(chunk, index));
     }
 
     /** Whether the cursor has already passed this entry. */
@@ -404,7 +426,13 @@ final class QueuePriorityLane {
         int left = OLDEST_LIMIT;
         for (int at = 0; at < chunks.size() && left > 0; at++) {
             QueueEntryChunk chunk = chunks.get(at);
-            for (int i = 0; i < chunk.size(); i++) {
+            if (chunk.isPagedOut()
+                    && !chunk.page().isExact()
+                    && chunk.page().summary().deadlines().delayedCount() == 0) {
+                // Metrics ask this of every queue, and should not displace what consumers need.
+                return chunk.firstNumber();
+            }
+            for (int i = 0; i < chunk.size() && !isAllDelayedOnDisk(chunk); i++) {
                 QueueEntryState state = chunk.state(i);
                 if (state == QueueEntryState.READY || state == QueueEntryState.LOCKED) {
                     return chunk.number(i);

@@ -1,7 +1,14 @@
 package io.epona.broker.message.queue;
 
+import java.util.function.Consumer;
+
 /** Rebuilds one queue from journal records, which may be replayed out of message order and more than once. */
 public final class QueueRecovery {
+    /** Runs of up to this fraction of a chunk are decoded, so that they merge into full chunks. */
+    private static final int SHORT_RUN_PARTS = 8;
+
+    private static final Consumer<QueueEntryChunk> RELEASE_ALL = chunk -> releaseDue(chunk, Long.MAX_VALUE);
+
     private final MessageQueue queue;
     /** Whether any restored message belongs to a group. */
     private boolean isGrouped;
@@ -33,6 +40,49 @@ public final class QueueRecovery {
             queue.messageCount++;
             queue.byteCount += length;
         }
+    }
+
+    /**
+     * Restores a run of a checkpoint. Once the queue cache is full, the run becomes a page without being decoded.
+     *
+     * @return the number of its last message
+     */
+    public long restore(int priority, PackedEntries entries) {
+        QueuePriorityLane lane = queue.lane(priority);
+        ChunkPage page =
+                staysPacked(lane, entries.summary()) ? queue.memory.pager().write(entries) : null;
+        if (page != null) {
+            lane.addChunk(lane.chunks().size(), new QueueEntryChunk(lane, page));
+            queue.messageCount += page.summary().count();
+            queue.byteCount += page.summary().byteCount();
+            isGrouped |= page.summary().isGrouped();
+            return page.summary().lastNumber();
+        }
+        QueueEntryChunk run = entries.unpack();
+        for (int i = 0; i < run.size(); i++) {
+            restore(
+                    run.number(i),
+                    run.position(i),
+                    run.length(i),
+                    priority,
+                    run.expirationMs(i),
+                    run.dueMs(i),
+                    run.traits(i));
+            if (run.group(i) != MessageGroupKey.NONE) {
+                restoreGroup(run.number(i), priority, run.group(i));
+            }
+        }
+        return run.lastNumber();
+    }
+
+    private boolean staysPacked(QueuePriorityLane lane, ChunkSummary summary) {
+        int capacity = queue.memory.compactor().chunkCapacity();
+        return summary != null
+                && queue.isPaged()
+                && queue.memory.pager().isOverflowing()
+                && summary.count() > capacity / SHORT_RUN_PARTS
+                && summary.count() <= capacity
+                && (lane.last() == null || lane.last().lastNumber() < summary.firstNumber());
     }
 
     /** @return whether the message was absent */
@@ -116,17 +166,17 @@ public final class QueueRecovery {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
             queue.removeEntry(lane.foundChunk(), lane.foundIndex());
-            queue.compactor.run();
+            queue.memory.compactor().run();
         }
     }
 
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
-        nameless.compactor.compactAllBut(0);
+        assert nameless.memory == queue.memory;
         System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
-                lane.moveTo(queue, queue.deadlines, queue.compactor);
+                lane.moveTo(queue, queue.deadlines);
             }
         }
         queue.messageCount = nameless.messageCount;
@@ -143,23 +193,48 @@ public final class QueueRecovery {
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null) {
                 lane.rewind();
-                lane.chunks().forEach(chunk -> releaseDue(chunk, nowMs));
+                lane.chunks().forEach(chunk -> restoreDeadlines(chunk, nowMs));
             }
         }
         if (isGrouped && queue.messageCount > 0) {
-            queue.forEach(MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue::wake)::restore);
+            MessageGroupAssignments groups =
+                    MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue::wake);
+            queue.forEachChunk(chunk -> {
+                // Only a message that awaits redelivery blocks its group.
+                if (!chunk.isPagedOut() || chunk.page().summary().deadlines().hasRedelivery()) {
+                    chunk.forEachLive(index -> groups.restore(chunk, index));
+                }
+            });
         }
     }
 
-    private void releaseDue(QueueEntryChunk chunk, long nowMs) {
+    /** A paged-out chunk stays on disk, unless its summary does not tell which messages are due. */
+    private void restoreDeadlines(QueueEntryChunk chunk, long nowMs) {
+        ChunkSummary.Deadlines known =
+                chunk.isPagedOut() ? chunk.page().summary().deadlines() : null;
+        if (known == null || known.hasRedelivery() || known.earliestDueMs() <= nowMs && nowMs < known.latestDueMs()) {
+            queue.delayedCount += releaseDue(chunk, nowMs);
+            QueueEntryDeadlines.schedule(queue.deadlines, chunk);
+        } else if (known.earliestDueMs() <= nowMs) {
+            chunk.page().deferRelease(RELEASE_ALL);
+            queue.deadlines.schedule(chunk, known.earliestExpirationMs());
+        } else {
+            queue.delayedCount += known.delayedCount();
+            queue.deadlines.schedule(chunk, Math.min(known.earliestDueMs(), known.earliestExpirationMs()));
+        }
+    }
+
+    /** Returns how many messages stay delayed. */
+    private static int releaseDue(QueueEntryChunk chunk, long nowMs) {
+        int delayedCount = 0;
         for (int i = 0; i < chunk.size() && chunk.mayHaveDeadlines(); i++) {
             boolean isDue = chunk.dueMs(i) <= nowMs && !QueueEntryDeadlines.isAwaitingDeadLetter(chunk, i);
             if (chunk.state(i) == QueueEntryState.DELAYED && isDue) {
                 chunk.changeState(i, QueueEntryState.READY);
             } else if (chunk.state(i) == QueueEntryState.DELAYED) {
-                queue.delayedCount++;
+                delayedCount++;
             }
         }
-        QueueEntryDeadlines.schedule(queue.deadlines, chunk);
+        return delayedCount;
     }
 }

@@ -23,6 +23,8 @@ final class SelectorPriorityCursor {
     private long lastScannedNumber;
     private QueueEntryChunk foundChunk;
     private int foundIndex;
+    /** Whether the last search stopped at a busy group, because there was no room to skip its message. */
+    private boolean isBlocked;
 
     /** @param isFree tests by group key whether the consumer may receive more of a group */
     SelectorPriorityCursor(QueuePriorityLane lane, QueueEntryFilter filter, LongPredicate isFree) {
@@ -47,6 +49,7 @@ final class SelectorPriorityCursor {
      * identify it, and the caller must deliver it. If there is none, the turn records why.
      */
     boolean find(QueueDispatchTurn turn) {
+        isBlocked = false;
         while (lane.findReadyIn(requeued)) {
             if (isStopped(turn) || isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
                 return false;
@@ -55,6 +58,8 @@ final class SelectorPriorityCursor {
             turn.budget().chargeEntry();
             if (isWanted(turn, lane.foundChunk(), lane.foundIndex()) && isGroupAvailable()) {
                 return true;
+            } else if (isBlocked) {
+                return false;
             }
         }
         while (hasNext()) {
@@ -67,6 +72,8 @@ final class SelectorPriorityCursor {
             turn.budget().chargeEntry();
             if (isWanted(turn, chunk, index++) && isGroupAvailable()) {
                 return true;
+            } else if (isBlocked) {
+                return false;
             }
         }
         return false;
@@ -87,10 +94,23 @@ final class SelectorPriorityCursor {
             return true;
         }
         if (skipped == null) {
-            skipped = new BusyGroupSkippedMessages(lane::isReady);
+            skipped = new BusyGroupSkippedMessages(MessageQueue.of(foundChunk), lane::isReady);
         }
-        skipped.add(key, number);
+        isBlocked = first != number && !skipped.mayGrow();
+        if (isBlocked) {
+            requeued.add(number);
+        } else {
+            skipped.add(key, number);
+        }
         return false;
+    }
+
+    boolean isBlocked() {
+        return isBlocked;
+    }
+
+    long skippedBytes() {
+        return skipped == null ? 0 : skipped.heapBytes();
     }
 
     /** As {@link QueuePriorityLane#offerSkipped}. */

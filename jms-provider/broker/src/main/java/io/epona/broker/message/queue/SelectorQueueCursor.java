@@ -32,6 +32,9 @@ final class SelectorQueueCursor {
             } else if (turn.isOver() || turn.budget().isSpent()) {
                 turn.noteUnfinished();
                 return false;
+            } else if (lanes[priority] != null && cursors[priority].isBlocked()) {
+                // The messages beyond may belong to the same groups as those of lower priorities.
+                return false;
             }
         }
         return false;
@@ -42,6 +45,14 @@ final class SelectorQueueCursor {
             cursors[priority] = new SelectorPriorityCursor(lanes[priority], filter, isFree);
         }
         return cursors[priority];
+    }
+
+    long skippedBytes() {
+        long bytes = 0;
+        for (SelectorPriorityCursor cursor : cursors) {
+            bytes += cursor == null ? 0 : cursor.skippedBytes();
+        }
+        return bytes;
     }
 
     QueueEntryChunk foundChunk() {

@@ -24,13 +24,8 @@ public final class SparseChunkCompactor {
     private final Set<QueueEntryChunk> listed = new LinkedHashSet<>();
     private long compactionCount;
 
-    /** Creates a compactor for chunks of the full capacity. */
-    public SparseChunkCompactor() {
-        this(QueueEntryChunk.CAPACITY);
-    }
-
     /** @param chunkCapacity how many slots of a chunk the queues use: from 4 to {@link QueueEntryChunk#CAPACITY} */
-    public SparseChunkCompactor(int chunkCapacity) {
+    SparseChunkCompactor(int chunkCapacity) {
         this.chunkCapacity = chunkCapacity;
     }
 

@@ -34,6 +34,9 @@ public final class Checkpointer {
     /** A checkpoint is due when the log has grown by this multiple of the last checkpoint's size. */
     private static final int INTERVAL_FACTOR = 4;
 
+    /** A non-persistent message is not written, but counts as this size: a checkpoint must page it in to know. */
+    private static final int ENTRY_COST_BYTES = 4;
+
     /** The minimum interval between checkpoints, in segments. */
     private static final int INTERVAL_SEGMENTS = 2;
 
@@ -56,6 +59,7 @@ public final class Checkpointer {
 
     private long lastPosition;
     private long lastLength;
+    private long visitedCount;
     private long position;
     private CheckpointWriter writer;
     private CheckpointEffectSink sink;
@@ -124,6 +128,7 @@ public final class Checkpointer {
         sink = new CheckpointEffectSink(writer);
         effects.open(sink);
         isCommitted = false;
+        visitedCount = 0;
         writeNumbers();
         statements = recorded.stream()
                 .flatMap(part -> part.checkpointSteps().stream())
@@ -159,8 +164,9 @@ public final class Checkpointer {
             QueueEntryChunk chunk = isEmpty ? null : queue.chunkAfter(priority, number);
             if (chunk != null) {
                 effects.messagesIndexed(queue.number(), priority, chunk);
-                number = chunk.number(chunk.size() - 1);
+                number = chunk.lastNumber();
                 budget -= chunk.size();
+                visitedCount += chunk.size();
             } else if (isEmpty || ++priority == MessageQueue.PRIORITIES) {
                 nextQueue();
                 budget -= QUEUE_COST;
@@ -176,7 +182,7 @@ public final class Checkpointer {
         // numbers it used.
         writeNumbers();
         sink.flush();
-        lastLength = writer.length();
+        lastLength = Math.max(writer.length(), visitedCount * ENTRY_COST_BYTES);
         writer.commit();
         isCommitted = true;
     }

@@ -32,6 +32,12 @@ final class DamagedJournalRanges {
         return before != null && position < before.getValue();
     }
 
+    /** Whether any position from the lowest to the highest may lie in a known range. */
+    boolean overlaps(long lowest, long highest) {
+        Long start = endByStart.ceilingKey(lowest);
+        return contains(lowest) || start != null && start <= highest;
+    }
+
     /** Notes that a record starts at a position in a range. */
     void noteRecord(long position) {
         records.putIfAbsent(position, false);

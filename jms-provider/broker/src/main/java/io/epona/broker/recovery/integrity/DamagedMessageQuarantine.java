@@ -129,7 +129,7 @@ public final class DamagedMessageQuarantine {
         loop.requestCycle();
     }
 
-    /** A damaged record does not reliably identify its queues, so this scans all entries. It reads no message. */
+    /** A damaged record does not reliably identify its queues, so this scans all of them. It reads no message. */
     private void searchIfDue() {
         if (!isSearchDue) {
             return;
@@ -139,8 +139,12 @@ public final class DamagedMessageQuarantine {
         destinations.durableQueues().forEach(queues::add);
         destinations.temporaries().forEachQueue(queues::add);
         destinations.topics().forEach(topic -> queues.addAll(topic.ownSubscriptions()));
-        for (MessageQueue queue : queues) {
-            queue.forEach((chunk, index) -> {
+        queues.forEach(queue -> queue.forEachChunk(this::search));
+    }
+
+    private void search(QueueEntryChunk chunk) {
+        if (ranges.overlaps(chunk.lowestPosition(), chunk.highestPosition())) {
+            chunk.forEachLive(index -> {
                 if (ranges.contains(chunk.position(index))) {
                     ranges.noteRecord(chunk.position(index));
                     reports.report(chunk, index);

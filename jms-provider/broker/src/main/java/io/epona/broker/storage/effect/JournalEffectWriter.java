@@ -3,6 +3,7 @@ package io.epona.broker.storage.effect;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.batch.MessageBatchHeader;
 import io.epona.broker.storage.batch.MessageBatchRecord;
@@ -33,7 +34,7 @@ public final class JournalEffectWriter {
     private final QueueRecordEncoder queues;
     private final ProducerSequenceRecordEncoder producers;
     private final DestinationRecordEncoder destinations;
-    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
+    private final PackedEntries packed = new PackedEntries();
     private final NumbersGivenEncoder numbersGiven = new NumbersGivenEncoder();
 
     private final Durability defaultLevel;
@@ -267,11 +268,11 @@ public final class JournalEffectWriter {
 
     /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
     public void messagesIndexed(int queue, int priority, QueueEntryChunk chunk) {
-        codec.pack(chunk);
-        if (codec.count() == 0) {
+        packed.pack(chunk);
+        if (packed.count() == 0) {
             return;
         }
-        queues.messagesIndexed(queue, priority, codec);
+        queues.messagesIndexed(queue, priority, packed);
         commitAsOwnGroup();
     }
 

@@ -4,6 +4,7 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.PendingAddedEncoder;
 import io.epona.broker.effects.PendingCommittedEncoder;
 import io.epona.broker.effects.PendingIndexedEncoder;
+import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -21,7 +22,7 @@ public final class LargeTransactionRecordEncoder {
     private final PendingAddedEncoder added = new PendingAddedEncoder();
     private final PendingIndexedEncoder indexed = new PendingIndexedEncoder();
     private final PendingCommittedEncoder committed = new PendingCommittedEncoder();
-    private final CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
+    private final PackedEntries packed = new PackedEntries();
 
     public LargeTransactionRecordEncoder(JournalEffectWriter effects) {
         this.effects = effects;
@@ -55,21 +56,21 @@ public final class LargeTransactionRecordEncoder {
 
     /** Records a chunk of messages of one priority, omitting those that do not survive a restart. */
     public void indexed(long transaction, int destination, int priority, QueueEntryChunk chunk) {
-        codec.pack(chunk);
-        if (codec.count() == 0) {
+        packed.pack(chunk);
+        if (packed.count() == 0) {
             return;
         }
         int length = HEADER
                 + PendingIndexedEncoder.BLOCK_LENGTH
                 + PendingIndexedEncoder.entriesHeaderLength()
-                + codec.length();
+                + packed.length();
         MutableDirectBuffer buffer = effects.claim(PendingIndexedEncoder.TEMPLATE_ID, length);
         indexed.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .transaction(transaction)
                 .destination(destination)
                 .priority((short) priority)
-                .count(codec.count())
-                .putEntries(codec.bytes(), 0, codec.length());
+                .count(packed.count())
+                .putEntries(packed.bytes(), 0, packed.length());
         effects.commit(true);
     }
 

@@ -5,6 +5,7 @@ import io.epona.broker.effects.ConsumersDetachedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessagesIndexedEncoder;
 import io.epona.broker.effects.MessagesRemovedEncoder;
+import io.epona.broker.message.queue.PackedEntries;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.MutableDirectBuffer;
 
@@ -36,18 +37,19 @@ final class QueueRecordEncoder {
         }
     }
 
-    void messagesIndexed(int queue, int priority, CheckpointQueueEntryCodec codec) {
+    void messagesIndexed(int queue, int priority, PackedEntries packed) {
         int length = HEADER
                 + MessagesIndexedEncoder.BLOCK_LENGTH
                 + MessagesIndexedEncoder.entriesHeaderLength()
-                + codec.length();
+                + packed.length();
         MutableDirectBuffer buffer = sink.claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
         messagesIndexed
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue)
                 .priority((short) priority)
-                .count(codec.count())
-                .putEntries(codec.bytes(), 0, codec.length());
+                .count(packed.count());
+        ChunkSummaryFields.write(packed.summary(), messagesIndexed);
+        messagesIndexed.putEntries(packed.bytes(), 0, packed.length());
     }
 
     void consumersAttached(ConnectionId connection, int queue) {

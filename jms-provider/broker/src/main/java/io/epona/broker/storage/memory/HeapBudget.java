@@ -63,7 +63,7 @@ public final class HeapBudget {
         }
     }
 
-    /** Adds up the broker's state, except for the bodies in {@link InMemoryMessageStore}. Has no side effects. */
+    /** Adds up the broker's state, except for the bodies in {@link InMemoryMessageStore}. Must not change that state. */
     @FunctionalInterface
     public interface Census {
         /** Calls the tally once for each object visited. */
@@ -74,6 +74,7 @@ public final class HeapBudget {
     public static final class Tally {
         private long bytes;
         private long clientBytes;
+        private long groupBytes;
         private long objectCount;
 
         /** Counts an object that outlives clients. */
@@ -86,6 +87,16 @@ public final class HeapBudget {
         public void addClient(long objectBytes) {
             add(objectBytes);
             clientBytes += objectBytes;
+        }
+
+        /** Notes the state of a queue's message groups. It is not counted here, but as part of the deliveries. */
+        public void addGroups(long stateBytes) {
+            groupBytes += stateBytes;
+        }
+
+        /** The sum of {@link #addGroups}. */
+        public long groupBytes() {
+            return groupBytes;
         }
     }
 
@@ -177,7 +188,8 @@ public final class HeapBudget {
         return rejectionCount;
     }
 
-    private long estimate() {
+    /** Returns the usage in bytes according to the last census and the charges since. */
+    public long estimate() {
         return counted + charged + memory.used();
     }
 

@@ -4,9 +4,11 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentReferences;
+import java.util.function.Consumer;
 
 /** Maintains the journal's reference counts for the records that queue entries refer to. Event loop only. */
 public final class JournalReferenceCounts {
+    private final Consumer<QueueEntryChunk> spread = this::spread;
     private SegmentReferences references;
     /** The bounds of the segment that held the previous chunk's messages. */
     private long start;
@@ -38,34 +40,61 @@ public final class JournalReferenceCounts {
     }
 
     /**
-     * Adds the references of all entries of a queue. A new leader serves no client until this is done, so a chunk that
-     * lies in one segment is counted in a single call.
+     * Adds the references of all entries of a queue. A new leader serves no client until this is done, so it pages nothing in.
+     *
+     * <p>A paged-out chunk that spans segments counts entirely for the oldest of them, which protects the others, because
+     * segments are dropped in order. Compacting that segment pages the chunk in, and each entry then counts for its own.
      */
     public void retainAll(MessageQueue queue) {
         queue.forEachChunk(this::retainChunk);
     }
 
     private void retainChunk(QueueEntryChunk chunk) {
-        long kept = chunk.retainedBytes();
-        if (chunk.liveCount() == 0) {
-            return;
+        if (isInOneSegment(chunk)) {
+            addTogether(chunk, 1);
+        } else if (chunk.isPagedOut() && chunk.lowestPosition() >= references.oldestPosition()) {
+            addTogether(chunk, 1);
+            chunk.deferUntilPagedIn(spread);
+        } else {
+            retainEach(chunk);
         }
-        boolean isTogether = chunk.lowestPosition() >= start && chunk.highestPosition() < end;
-        if (!isTogether && chunk.lowestPosition() >= references.oldestPosition()) {
-            // The following chunks usually lie in the same segment.
-            JournalSegment segment = references.segment(chunk.lowestPosition());
-            start = segment.basePosition();
-            end = start + segment.length();
-            isTogether = chunk.highestPosition() < end;
-        }
-        if (isTogether) {
-            references.addReferences(chunk.lowestPosition(), chunk.liveCount(), kept);
-            return;
-        }
+    }
+
+    private void spread(QueueEntryChunk chunk) {
+        retainEach(chunk);
+        addTogether(chunk, -1);
+    }
+
+    private void retainEach(QueueEntryChunk chunk) {
         for (int i = 0; i < chunk.size(); i++) {
             if (!chunk.isGone(i)) {
                 retain(chunk, i);
             }
         }
+    }
+
+    /** Removes the references of all entries of a chunk if that takes a single call, and returns whether it did. */
+    public boolean tryReleaseAll(QueueEntryChunk chunk) {
+        boolean isPossible = isInOneSegment(chunk);
+        if (isPossible) {
+            addTogether(chunk, -1);
+        }
+        return isPossible;
+    }
+
+    private void addTogether(QueueEntryChunk chunk, int sign) {
+        references.addReferences(chunk.lowestPosition(), sign * chunk.liveCount(), sign * chunk.retainedBytes());
+    }
+
+    private boolean isInOneSegment(QueueEntryChunk chunk) {
+        if (chunk.liveCount() == 0 || chunk.lowestPosition() < references.oldestPosition()) {
+            return false;
+        } else if (chunk.lowestPosition() < start || chunk.lowestPosition() >= end) {
+            // The following chunks usually lie in the same segment.
+            JournalSegment segment = references.segment(chunk.lowestPosition());
+            start = segment.basePosition();
+            end = start + segment.length();
+        }
+        return chunk.highestPosition() < end;
     }
 }

@@ -3,6 +3,7 @@ package io.epona.broker.storage.memory;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsistencyCheck;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueMemory;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentReferences;
 import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
@@ -15,7 +16,7 @@ import java.util.Map;
 
 /**
  * One run of the reference audit. Every owner of references adds what it holds, queues first, and {@link #finish}
- * compares the recomputed counts with the live ones. Reads no message and changes nothing. Event loop only, between two
+ * compares the recomputed counts with the live ones. Reads no message, but pages in all entries. Event loop only, between two
  * duty cycles.
  */
 public final class ReferenceCountCheck {
@@ -99,6 +100,11 @@ public final class ReferenceCountCheck {
         if (checkKnown(MessageQueue.of(chunk))) {
             queues.get(MessageQueue.of(chunk)).addInFlight(chunk, index);
         }
+    }
+
+    /** Compares the counters that the queues share with those added so far. */
+    public void checkShared(QueueMemory queueMemory) {
+        QueueConsistencyCheck.checkShared(queueMemory, queues.keySet(), this::report);
     }
 
     /** Whether a queue was added. */

@@ -204,7 +204,7 @@ public final class LargeTransactionStore implements JournaledState {
                             .indexed(transaction.number(), sends.destination(), priority, stated);
                 }
             });
-            run = sends.messages().chunkAfter(priority, run.number(run.size() - 1));
+            run = sends.messages().chunkAfter(priority, run.lastNumber());
         }
     }
 

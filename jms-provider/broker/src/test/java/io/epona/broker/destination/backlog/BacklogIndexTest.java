@@ -13,9 +13,10 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.queue.QueueMemory;
+import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
-import io.epona.broker.message.queue.SparseChunkCompactor;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
@@ -81,7 +82,7 @@ class BacklogIndexTest {
                     null,
                     each -> {},
                     new DeadlineHeap<>(),
-                    new SparseChunkCompactor(),
+                    new QueueMemory(QueueMemorySettings.UNPAGED),
                     policies,
                     sendDestinations,
                     true);

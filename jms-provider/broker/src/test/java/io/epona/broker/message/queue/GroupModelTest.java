@@ -3,6 +3,7 @@ package io.epona.broker.message.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.message.page.SimulatedScratchFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,9 +55,11 @@ class GroupModelTest {
         Run(long seed) {
             random = new Random(seed);
             groupCount = 1 + random.nextInt(20);
-            compactor =
-                    new SparseChunkCompactor(random.nextBoolean() ? QueueEntryChunk.CAPACITY : 4 << random.nextInt(3));
-            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, compactor);
+            int chunkCapacity = random.nextBoolean() ? QueueEntryChunk.CAPACITY : 4 << random.nextInt(3);
+            QueueMemory memory = new QueueMemory(
+                    new QueueMemorySettings(chunkCapacity, 0, seed % 8 == 0 ? SimulatedScratchFile::new : null));
+            compactor = memory.compactor();
+            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, memory);
         }
 
         private final class Reader implements ConsumerDeliverySender {

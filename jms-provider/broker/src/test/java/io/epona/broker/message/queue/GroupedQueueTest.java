@@ -17,8 +17,8 @@ class GroupedQueueTest {
     private static final boolean LAST = true;
 
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-    private final MessageQueue queue =
-            new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new SparseChunkCompactor());
+    private final MessageQueue queue = new MessageQueue(
+            1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
     private long lastNumber;
 
     /** A consumer and its in-flight messages, by delivery id. */

@@ -32,9 +32,10 @@ class QueueFootprintTest {
     private static final int FIXED_BYTES = 40 * 1024;
 
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-    private final SparseChunkCompactor compactor = new SparseChunkCompactor();
+    private final QueueMemory memory = new QueueMemory(QueueMemorySettings.UNPAGED);
+    private final SparseChunkCompactor compactor = memory.compactor();
     private final MessageQueue queue =
-            new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, compactor);
+            new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, memory);
     private final List<QueueConsumer> consumers = new ArrayList<>();
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> deliveryIds = new ArrayList<>();

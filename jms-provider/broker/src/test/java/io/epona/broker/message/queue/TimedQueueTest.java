@@ -19,8 +19,8 @@ class TimedQueueTest {
     private static final int PRIORITY = 4;
 
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-    private final MessageQueue queue =
-            new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new SparseChunkCompactor());
+    private final MessageQueue queue = new MessageQueue(
+            1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> expired = new ArrayList<>();
     private final QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {

@@ -8,6 +8,7 @@ import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.ProducerAdvancedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.runtime.CoreSettings;
@@ -128,7 +129,7 @@ class CheckpointContentTest {
         write(journalEffectWriter -> writeRuns(queue, journalEffectWriter));
 
         MessageQueue restored = new MessageQueue(3, "orders", true, work -> {});
-        CheckpointQueueEntryCodec codec = new CheckpointQueueEntryCodec();
+        PackedEntries packed = new PackedEntries();
         MessagesIndexedDecoder run = new MessagesIndexedDecoder();
         read((type, buffer, offset) -> {
             assertEquals(MessagesIndexedDecoder.TEMPLATE_ID, type);
@@ -136,7 +137,8 @@ class CheckpointContentTest {
             assertEquals(3, run.queue());
             int length = run.entriesLength();
             int start = run.limit() + MessagesIndexedDecoder.entriesHeaderLength();
-            codec.unpack(buffer, start, length, run.count(), restored, run.priority());
+            packed.copy(buffer, start, length, run.count(), ChunkSummaryFields.read(run));
+            restored.recovery().restore(run.priority(), packed);
         });
         assertEquals(entries(queue), entries(restored), "seed=" + seed);
     }

@@ -15,6 +15,7 @@ import jakarta.jms.JMSProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.TransactionRolledBackRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,8 +41,18 @@ class BudgetsSystemTest {
     private CliProcess start(String limit) throws IOException {
         List<String> options =
                 List.of(limit, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1");
+        // Only a backlog that is not paged fills the heap budget in the time of a test.
+        Path config = Files.writeString(directory.resolve("epona.conf"), "limits.queueCache=" + (1L << 40));
         return CliProcess.startJvm(
-                options, EponaCli.class.getName(), "run", "--data", directory.toString(), "--port", "0");
+                options,
+                EponaCli.class.getName(),
+                "run",
+                "--config",
+                config.toString(),
+                "--data",
+                directory.toString(),
+                "--port",
+                "0");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.testing.Ports;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSConsumer;
@@ -21,19 +22,20 @@ import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackRuntimeException;
 import jakarta.jms.XAJMSContext;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A backlog that fills the heap budget can be received at once, and settled in any way. The broker exits on an {@link
- * OutOfMemoryError}. {@code -Depona.budgetHeap=128m} runs the test with another heap.
+ * A backlog that fills the heap budget without paging can be received at once and settled in any way, with paging too. The
+ * broker exits on an {@link OutOfMemoryError}. {@code -Depona.budgetHeap=128m} runs the test with another heap.
  */
 class FullBacklogSystemTest {
     private static final String HEAP = System.getProperty("epona.budgetHeap", "24m");
@@ -47,6 +49,7 @@ class FullBacklogSystemTest {
     private String uri;
     private final int port = Ports.next();
     private int count;
+    private boolean isPaged;
 
     private record BranchId(int getFormatId) implements Xid {
         @Override
@@ -60,12 +63,15 @@ class FullBacklogSystemTest {
         }
     }
 
-    @BeforeEach
-    void start() throws IOException, InterruptedException {
+    private void start() throws IOException, InterruptedException {
+        Path config =
+                Files.writeString(directory.resolve("epona.conf"), isPaged ? "" : "limits.queueCache=" + (1L << 40));
         broker = CliProcess.startJvm(
                 List.of("-Xmx" + HEAP, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"),
                 EponaCli.class.getName(),
                 "run",
+                "--config",
+                config.toString(),
                 "--data",
                 directory.toString(),
                 "--port",
@@ -79,8 +85,11 @@ class FullBacklogSystemTest {
         assertTrue(broker.err().stream().noneMatch(line -> line.contains("OutOf")), broker.err()::toString);
     }
 
-    @Test
-    void shouldRollBackResumeAndDeadLetterAllMessagesOfAQueue() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRollBackResumeAndDeadLetterAllMessagesOfAQueue(boolean pages) throws Exception {
+        isPaged = pages;
+        start();
         try (EponaAdmin admin = EponaAdmin.connect(uri);
                 JMSContext context = connect(JMSContext.SESSION_TRANSACTED)) {
             admin.setQueueProperties(
@@ -101,8 +110,11 @@ class FullBacklogSystemTest {
         }
     }
 
-    @Test
-    void shouldCloseAndCompleteBranchesWithAllGroupsOfASubscription() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCloseAndCompleteBranchesWithAllGroupsOfASubscription(boolean pages) throws Exception {
+        isPaged = pages;
+        start();
         Topic topic;
         try (JMSContext context = connect(JMSContext.SESSION_TRANSACTED)) {
             topic = context.createTopic("deep");
@@ -138,7 +150,11 @@ class FullBacklogSystemTest {
     }
 
     /** @param isGrouped whether each message gets a group of its own */
-    private void fill(JMSContext context, Destination destination, boolean isGrouped) {
+    private void fill(JMSContext context, Destination destination, boolean isGrouped) throws JMSException {
+        if (isPaged) {
+            fillAsFarAsWithoutPaging(context, destination, isGrouped);
+            return;
+        }
         Exception rejection = assertThrows(TransactionRolledBackRuntimeException.class, () -> {
             while (true) {
                 sendBatch(context, destination, isGrouped);
@@ -148,6 +164,17 @@ class FullBacklogSystemTest {
         });
         assertTrue(rejection.getMessage().contains("heap budget is exhausted"), rejection::getMessage);
         assertTrue(count > 0);
+    }
+
+    private void fillAsFarAsWithoutPaging(JMSContext context, Destination destination, boolean isGrouped)
+            throws JMSException {
+        try (EponaAdmin admin = EponaAdmin.connect(uri)) {
+            long budget = (Long) BrokerStatusSnapshot.status(admin).get("heapBudgetBytes");
+            for (; count + BATCH <= budget / (isGrouped ? 96 : 48); count += BATCH) {
+                sendBatch(context, destination, isGrouped);
+                context.commit();
+            }
+        }
     }
 
     private void sendBatch(JMSContext context, Destination destination, boolean isGrouped) throws JMSException {

@@ -61,7 +61,9 @@ class HeapBudgetTest extends JmsTest {
     protected BrokerBuilder store(BrokerBuilder builder) {
         return super.store(builder)
                 .durability(Durability.OS)
-                .budgets(Budgets.ofProcess().withHeap(budget));
+                .budgets(Budgets.ofProcess().withHeap(budget))
+                // A paged backlog would need millions of messages to fill the budget.
+                .queueCache(budget);
     }
 
     @BeforeEach

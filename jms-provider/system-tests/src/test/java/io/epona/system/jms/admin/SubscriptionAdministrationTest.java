@@ -46,7 +46,8 @@ class SubscriptionAdministrationTest extends XaTest {
 
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {
-        return super.store(builder).budgets(budgets);
+        // Without paging, a short history fills a small heap budget.
+        return super.store(builder).budgets(budgets).queueCache(budgets.heap());
     }
 
     @Test

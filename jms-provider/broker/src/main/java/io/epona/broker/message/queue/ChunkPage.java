@@ -1,0 +1,58 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.page.PageFile;
+import java.util.function.Consumer;
+
+/** The copy of a chunk's entries in the page file. It is freed when the chunk next changes. */
+final class ChunkPage {
+    private final PageFile.Page address;
+    private final ChunkSummary summary;
+    private final boolean isExact;
+    /** Null if there is nothing to do. */
+    private Consumer<QueueEntryChunk> deferred;
+
+    private boolean isReleaseDeferred;
+
+    /** @param isExact see {@link PackedEntries#isExact} */
+    ChunkPage(PageFile.Page address, ChunkSummary summary, boolean isExact) {
+        this.address = address;
+        this.summary = summary;
+        this.isExact = isExact;
+    }
+
+    PageFile.Page address() {
+        return address;
+    }
+
+    ChunkSummary summary() {
+        return summary;
+    }
+
+    boolean isExact() {
+        return isExact;
+    }
+
+    /** Whether no message is ready or in flight. */
+    boolean isAllDelayed() {
+        return summary.deadlines().delayedCount() == summary.count() && !isReleaseDeferred;
+    }
+
+    /** Like {@link #defer}, for a task that makes delayed messages ready. */
+    void deferRelease(Consumer<QueueEntryChunk> release) {
+        isReleaseDeferred = true;
+        defer(release);
+    }
+
+    /** See {@link QueueEntryChunk#deferUntilPagedIn}. */
+    void defer(Consumer<QueueEntryChunk> task) {
+        deferred = deferred == null ? task : deferred.andThen(task);
+    }
+
+    void runDeferred(QueueEntryChunk chunk) {
+        Consumer<QueueEntryChunk> task = deferred;
+        deferred = null;
+        if (task != null) {
+            task.accept(chunk);
+        }
+    }
+}

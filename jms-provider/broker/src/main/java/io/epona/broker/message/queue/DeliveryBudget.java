@@ -1,0 +1,105 @@
+package io.epona.broker.message.queue;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Bounds the heap for unacknowledged deliveries and for the state of message groups, which a paged backlog does not bound.
+ *
+ * <p>A consumer, or a cursor that skips busy groups, may grow to 16 times the room that is left. So the largest stops first,
+ * and leaves room for the others. Dispatch then pauses for it until {@link #retry}. Skipping stops at a third of the budget:
+ * only deliveries free skipped messages, so they must not be crowded out. Event loop only.
+ */
+public final class DeliveryBudget {
+    /** Per in-flight message, in a ring that grows by half. */
+    static final int IN_FLIGHT_BYTES = 24;
+
+    /** Per row of a busy group, or per message that is skipped while its group is busy. */
+    static final int GROUP_BYTES = 40;
+
+    /** A consumer may always hold this many messages, and a cursor skip them. */
+    private static final int GUARANTEED_COUNT = 32;
+
+    private static final int ROOM_FACTOR = 16;
+    private static final int SKIPPING_PARTS = 3;
+
+    private final Set<MessageQueue> waiting = new LinkedHashSet<>();
+    private long limit = Long.MAX_VALUE / ROOM_FACTOR;
+    private long inFlightCount;
+    private long groupBytes;
+    private boolean hasReleased;
+
+    public void setLimit(long bytes) {
+        limit = bytes;
+    }
+
+    public long limit() {
+        return limit;
+    }
+
+    public long usedBytes() {
+        return inFlightCount * IN_FLIGHT_BYTES + groupBytes;
+    }
+
+    /** The number of in-flight messages in all queues. */
+    public long inFlightCount() {
+        return inFlightCount;
+    }
+
+    /** Whether a consumer with this many messages may get another. If not, {@link #retry} dispatches its queue again. */
+    boolean admitsDelivery(long heldCount, MessageQueue queue) {
+        return heldCount < GUARANTEED_COUNT || admits(heldCount * IN_FLIGHT_BYTES, limit - usedBytes(), queue);
+    }
+
+    /** Likewise for a cursor that has skipped this many messages. */
+    boolean admitsSkip(long skippedCount, long skippedBytes, MessageQueue queue) {
+        long room = Math.min(limit / SKIPPING_PARTS - groupBytes, limit - usedBytes());
+        return skippedCount < GUARANTEED_COUNT || admits(skippedBytes, room, queue);
+    }
+
+    private boolean admits(long heldBytes, long room, MessageQueue queue) {
+        if (heldBytes < Math.max(0, room) * ROOM_FACTOR) {
+            return true;
+        }
+        waiting.add(queue);
+        return false;
+    }
+
+    void onLocked() {
+        inFlightCount++;
+    }
+
+    void onReleased(int count) {
+        inFlightCount -= count;
+        hasReleased = true;
+    }
+
+    /** Adds or, if negative, subtracts the size of group state. A census corrects for state that is dropped as a whole. */
+    void addGroupBytes(long bytes) {
+        groupBytes += bytes;
+    }
+
+    /** Sets the result of a census: the sum of {@link QueueHeapEstimator#groupBytes}. */
+    public void setGroupBytes(long bytes) {
+        groupBytes = bytes;
+    }
+
+    /** The queue that has waited longest, or null if none waits. */
+    public MessageQueue firstWaiting() {
+        return waiting.isEmpty() ? null : waiting.iterator().next();
+    }
+
+    /** Whether a message has ceased to be in flight since the last {@link #retry}. */
+    public boolean hasReleased() {
+        return hasReleased;
+    }
+
+    /** Has the waiting queues dispatched again. */
+    public void retry() {
+        hasReleased = false;
+        List<MessageQueue> queues = List.copyOf(waiting);
+        waiting.clear();
+        queues.forEach(queue -> queue.dispatcher().enqueueAll());
+    }
+}

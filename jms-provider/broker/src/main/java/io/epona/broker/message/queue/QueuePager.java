@@ -1,0 +1,166 @@
+package io.epona.broker.message.queue;
+
+import io.epona.broker.message.page.PageFile;
+import io.epona.logging.AsyncLogger;
+import io.epona.logging.FileErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Keeps the entries of all queues within the queue cache, by paging out the chunks that have been resident longest.
+ *
+ * <p>Paging is invisible outside a chunk: a page preserves indexes, handles and states, and any access to an entry pages it
+ * in. So a chunk may be paged out whenever another one grows or is paged in, and even a scan of a whole queue stays within
+ * the cache. If the page file cannot be written, chunks stay resident and count against the heap budget.
+ *
+ * <p>Blocks on the page file. Confined to the thread that owns the queues.
+ */
+public final class QueuePager {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(QueuePager.class);
+
+    /** Heap size of a {@link ChunkPage} with its address and summary, and of a chunk's node in {@link #resident}. */
+    private static final int PAGE_BYTES = 176;
+
+    private static final int NODE_BYTES = 48;
+
+    /** After a failed write, the next attempt follows when the resident chunks have grown by this fraction. */
+    private static final int RETRY_PARTS = 8;
+
+    private final long cacheBytes;
+    private final PageFile file;
+    private final PackedEntries packed = new PackedEntries();
+    private final Set<QueueEntryChunk> resident = new LinkedHashSet<>();
+    private long residentBytes;
+    /** Chunks are paged out above this size. It exceeds the cache only after a failed write. */
+    private long threshold;
+
+    private long readCount;
+    private boolean isFailing;
+
+    QueuePager(long cacheBytes, PageFile file) {
+        this.cacheBytes = cacheBytes;
+        this.threshold = cacheBytes;
+        this.file = file;
+    }
+
+    /** The size of the page file. */
+    public long fileLength() {
+        return file.length();
+    }
+
+    /** How often a chunk was paged in. */
+    public long readCount() {
+        return readCount;
+    }
+
+    /** The heap size of the cached entries, and of what the pager knows about the others. */
+    public long heapBytes() {
+        return residentBytes + (long) PAGE_BYTES * file.pageCount();
+    }
+
+    /** The number of chunks that have a page. */
+    public int pageCount() {
+        return file.pageCount();
+    }
+
+    /** The sum of {@link QueueEntryChunk#cachedBytes}. */
+    public long residentBytes() {
+        return residentBytes;
+    }
+
+    /** Whether the cache has overflowed, and some of that is still on disk. */
+    boolean isOverflowing() {
+        return file.pageCount() > 0;
+    }
+
+    /** Whether the last write failed, so that the cache is overfull until {@link #trim} succeeds. */
+    public boolean isFailing() {
+        return isFailing;
+    }
+
+    /** Called when a chunk has been resized, paged in, emptied or refilled. Never pages out that chunk. */
+    void onChanged(QueueEntryChunk chunk) {
+        int bytes = chunk.liveCount() == 0 ? 0 : NODE_BYTES + chunk.arrayBytes();
+        residentBytes += bytes - chunk.cachedBytes();
+        chunk.setCachedBytes(bytes);
+        if (bytes == 0) {
+            resident.remove(chunk);
+            return;
+        }
+        resident.add(chunk);
+        if (residentBytes > threshold) {
+            trim(chunk);
+        }
+    }
+
+    /** Pages out chunks until the rest fit into the cache, even if the last attempt failed. */
+    public void trim() {
+        trim(null);
+    }
+
+    private void trim(QueueEntryChunk spared) {
+        boolean mayWrite = true;
+        for (Iterator<QueueEntryChunk> oldest = resident.iterator(); residentBytes > cacheBytes && oldest.hasNext(); ) {
+            QueueEntryChunk chunk = oldest.next();
+            if (chunk == spared) {
+                continue;
+            }
+            ChunkPage page = chunk.page() == null && mayWrite ? write(chunk) : chunk.page();
+            if (page == null) {
+                // Unchanged chunks still have their pages, and need no write.
+                mayWrite = false;
+            } else {
+                oldest.remove();
+                residentBytes -= chunk.cachedBytes();
+                chunk.pageOut(page);
+            }
+        }
+        isFailing &= !mayWrite;
+        threshold = mayWrite ? cacheBytes : residentBytes + residentBytes / RETRY_PARTS;
+    }
+
+    private ChunkPage write(QueueEntryChunk chunk) {
+        packed.packPage(chunk);
+        return write(packed);
+    }
+
+    /** Stores entries that have a summary. Returns null if the write failed. */
+    ChunkPage write(PackedEntries entries) {
+        try {
+            return new ChunkPage(file.write(entries.bytes(), entries.length()), entries.summary(), entries.isExact());
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOGGER.warn(
+                        "queues cannot be paged to disk, the heap bounds the backlog until there is space: cause={}",
+                        FileErrors.describe(e));
+            }
+            isFailing = true;
+            return null;
+        }
+    }
+
+    /** See {@link PageFile#read}. */
+    ByteBuffer read(ChunkPage page) {
+        return file.read(page.address());
+    }
+
+    /** Restores the arrays of a paged-out chunk. It keeps its page. If this throws, nothing has changed. */
+    void pageIn(QueueEntryChunk chunk) {
+        ChunkPage page = chunk.page();
+        packed.copyPage(chunk);
+        QueueEntryChunk unpacked = packed.unpack();
+        chunk.fields = unpacked.fields;
+        chunk.optional = unpacked.optional;
+        chunk.slots = unpacked.slots;
+        readCount++;
+        onChanged(chunk);
+        page.runDeferred(chunk);
+    }
+
+    void free(ChunkPage page) {
+        file.free(page.address());
+    }
+}

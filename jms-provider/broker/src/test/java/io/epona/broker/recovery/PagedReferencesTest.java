@@ -1,0 +1,78 @@
+package io.epona.broker.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.message.page.SimulatedScratchFile;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueMemorySettings;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.SegmentJournal;
+import io.epona.protocol.Durability;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A new leader counts the references of a paged backlog without reading it. */
+class PagedReferencesTest implements DurabilityListener {
+    private static final int SEGMENT_LENGTH = 64 * 1024;
+    private static final int CHUNK_CAPACITY = 8;
+    private static final int CHUNKS = 4;
+    private static final int LENGTH = SEGMENT_LENGTH / 4;
+
+    private final CoreSettings settings = new CoreSettings(
+                    Limits.defaults(),
+                    0,
+                    true,
+                    Durability.FSYNC,
+                    DestinationSettings.DEFAULT,
+                    Users.none(),
+                    CoreSettings.XaSettings.DEFAULT)
+            .with(new QueueMemorySettings(CHUNK_CAPACITY, 0, SimulatedScratchFile::new));
+    private final BrokerState state = BrokerState.empty(
+            settings,
+            new DestinationPolicyResolver(settings.destinations()),
+            new DeadlineHeap<>(),
+            work -> {},
+            () -> 1);
+
+    @Override
+    public void onDurable(long position) {
+        // Nothing waits for it.
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        throw new AssertionError(cause);
+    }
+
+    @Test
+    void shouldCountAChunkForItsOldestSegmentUntilItIsPagedIn(@TempDir Path directory) throws Exception {
+        JournalConfig config =
+                JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
+        try (SegmentJournal journal = SegmentJournal.open(config, view -> {}, this)) {
+            MessageQueue queue = state.destinations().restoreQueue(1, "orders", 0);
+            for (int number = 1; number <= CHUNKS * CHUNK_CAPACITY; number++) {
+                journal.claim(1, 0, LENGTH);
+                long position = journal.commit(true);
+                queue.recovery().restore(number, position, LENGTH, 0, 0, 0, QueueEntryAttributes.of(1, false, 0));
+            }
+
+            queue.recovery().finishRecovery(1);
+            state.open(journal);
+
+            assertEquals(0, state.destinations().queueMemory().pager().readCount());
+            assertEquals(CHUNK_CAPACITY, journal.referenceCount(journal.oldestPosition()));
+            assertEquals(List.of(), new ConsistencyCheck(state, journal, List.of()).run(none -> {}));
+            assertEquals(3, journal.referenceCount(journal.oldestPosition()));
+        }
+    }
+}
