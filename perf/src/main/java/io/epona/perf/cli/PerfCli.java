@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             FindMaxRateCommand.class,
             HardwareLimitsCommand.class,
             FootprintBenchmarkCommand.class,
+            BacklogBenchmarkCommand.class,
             FailoverBenchmarkCommand.class,
             ReplayBenchmarkCommand.class,
             SearchBenchmarkCommand.class,

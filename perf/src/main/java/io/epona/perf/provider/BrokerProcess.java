@@ -151,6 +151,28 @@ public final class BrokerProcess implements AutoCloseable {
         return node;
     }
 
+    /**
+     * Ends a single broker and starts it again on its data.
+     *
+     * @param isKilled false for a graceful shutdown
+     * @return the milliseconds from the start of the new process until it accepts connections
+     */
+    public double restart(boolean isKilled) throws IOException, InterruptedException, ProviderException {
+        Process former = nodes.get(0);
+        if (isKilled) {
+            former.destroyForcibly();
+        } else {
+            former.toHandle().destroy();
+        }
+        if (!former.waitFor(START_LIMIT_NS, TimeUnit.NANOSECONDS)) {
+            throw new ProviderException("broker did not stop: provider=" + preset.name());
+        }
+        long startNs = System.nanoTime();
+        restartNode(0);
+        awaitPort(startNs + START_LIMIT_NS);
+        return (System.nanoTime() - startNs) / 1e6;
+    }
+
     /** Restarts a killed node. */
     public void restartNode(int node) throws IOException {
         nodes.set(node, startNode(node));

@@ -124,11 +124,33 @@ class PerfCliTest {
 
     @Test
     void shouldNotSetUpAnAlreadyRunningBroker() {
-        for (String command : List.of("replay", "search", "isolation")) {
+        for (String command : List.of("replay", "search", "isolation", "backlog")) {
             assertEquals(2, perf(command, "--url", broker.uri()), command);
         }
         assertEquals(2, perfOnBroker("run", "--set", "destinations.#.retentionMs=1"));
         assertTrue(err.toString().contains("leave out --url and --factory"), err.toString());
+    }
+
+    @Test
+    void shouldMeasureABacklogBesideItsBaseline() throws Exception {
+        Path json = directory.resolve("backlog.json");
+
+        int code = perf(
+                "backlog",
+                "--messages",
+                "2500",
+                "--baseline",
+                "10",
+                "--data",
+                directory.toString(),
+                "--json",
+                json.toString());
+
+        assertEquals(0, code, err.toString());
+        String result = Files.readString(json);
+        for (String figure : List.of("baseline: received/s", "paged: received/s", "paged: start after a kill, ms")) {
+            assertTrue(result.contains(figure), result);
+        }
     }
 
     @Test
