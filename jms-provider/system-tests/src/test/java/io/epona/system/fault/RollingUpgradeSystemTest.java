@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Upgrades a cluster of commit 7c3f67c2 node by node, while clients of both releases are at work. */
+/** Upgrades a cluster of an earlier release node by node, while clients of both releases are at work. */
 class RollingUpgradeSystemTest {
     private static final String RELEASE = System.getProperty("epona.release", "");
-    private static final long OLD_EFFECTS_VERSION = 6;
+    private static final long OLD_EFFECTS_VERSION = Long.getLong("epona.releaseEffects", 6);
 
     /** More than lies between two snapshots, so that each release takes one for the other. */
     private static final int SNAPSHOT_MIB = 20;
