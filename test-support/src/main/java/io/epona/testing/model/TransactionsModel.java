@@ -80,6 +80,14 @@ public final class TransactionsModel {
                         send.target() == null || topology.find(send.target().modelDestinationName) != send.target());
     }
 
+    /** Whether an open transaction has sent to a destination that is missing and is not created on first use. */
+    public boolean awaitsDestination() {
+        return open.values().stream()
+                .flatMap(List::stream)
+                .map(send -> send.message().destination())
+                .anyMatch(destination -> !destination.isTemporary() && !topology.isUsable(destination));
+    }
+
     /** Whether the message is for a temporary destination that is gone. The broker may drop it before the commit. */
     public boolean isLateReply(ModelMessage message) {
         return message.destination().isTemporary() && topology.find(message.destination()) == null;

@@ -156,7 +156,9 @@ final class RunContext {
      */
     <T> T crashable(boolean isVolatile, Supplier<T> call) {
         needsSecondRestart = isVolatile || model.hasVolatileState();
-        boolean isAmbiguous = needsSecondRestart && model.hasInterference();
+        // If the call creates a destination, the crash decides whether a resent transaction finds it.
+        boolean isAmbiguous = needsSecondRestart && model.hasInterference()
+                || model.transactions().awaitsDestination();
         // A restart also ends what is superseded in flight.
         needsSecondRestart |= has(ModelTestFeature.LAST_VALUES);
         if (oneIn(CRASH_ONE_IN) && has(ModelTestFeature.CRASHES) && mayDrift() && !isAmbiguous) {
