@@ -1,7 +1,6 @@
 package io.epona.broker.core;
 
 import io.epona.broker.message.queue.DeliveryBudget;
-import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.memory.HeapBudget;
@@ -65,7 +64,7 @@ final class QueueMemoryControl implements HeapBudget.Census {
         long sixteenth = heap.limit() / SIXTEENTHS;
         deliveryBudget.setLimit(
                 Math.max(DELIVERY_FLOOR * sixteenth, DELIVERY_CEILING * sixteenth - (used - countedDeliveryBytes)));
-        MessageQueue waiting = deliveryBudget.firstWaiting();
+        DeliveryBudget.Waiter waiting = deliveryBudget.firstWaiting();
         if (waiting != null) {
             warn(waiting);
             if (deliveryBudget.hasReleased()) {
@@ -78,7 +77,7 @@ final class QueueMemoryControl implements HeapBudget.Census {
         }
     }
 
-    private void warn(MessageQueue waiting) {
+    private void warn(DeliveryBudget.Waiter waiting) {
         if (loop.nanoTime() - warnedNs >= WARNING_INTERVAL_NS) {
             warnedNs = loop.nanoTime();
             LOGGER.warn(

@@ -20,7 +20,8 @@ final class BusyGroupSkippedMessages {
 
     private static final int NODE_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
-    private final MessageQueue queue;
+    private final DeliveryBudget budget;
+    private final DeliveryBudget.Waiter queue;
     private final LongPredicate isReady;
     private final LongRowHashTable rings = new LongRowHashTable(RINGS_WIDTH);
     private long[] numbers = new long[INITIAL_CAPACITY];
@@ -31,7 +32,8 @@ final class BusyGroupSkippedMessages {
     private int count;
 
     /** @param isReady tests by number whether a message is present and ready */
-    BusyGroupSkippedMessages(MessageQueue queue, LongPredicate isReady) {
+    BusyGroupSkippedMessages(DeliveryBudget budget, DeliveryBudget.Waiter queue, LongPredicate isReady) {
+        this.budget = budget;
         this.queue = queue;
         this.isReady = isReady;
     }
@@ -42,9 +44,7 @@ final class BusyGroupSkippedMessages {
 
     /** Whether another message finds a free node, or room in the {@link DeliveryBudget}. */
     boolean mayGrow() {
-        return firstFree != NONE
-                || usedTo < numbers.length
-                || queue.memory.deliveryBudget().admitsSkip(count, heapBytes(), queue);
+        return firstFree != NONE || usedTo < numbers.length || budget.admitsSkip(count, heapBytes(), queue);
     }
 
     private int first(int row) {
@@ -82,7 +82,7 @@ final class BusyGroupSkippedMessages {
     void add(long key, long number) {
         long before = heapBytes();
         insert(key, number);
-        queue.memory.deliveryBudget().addGroupBytes(heapBytes() - before);
+        budget.addGroupBytes(heapBytes() - before);
     }
 
     private void insert(long key, long number) {
@@ -186,7 +186,7 @@ final class BusyGroupSkippedMessages {
         usedTo = 1;
         firstFree = NONE;
         rings.rebuild(0, row -> first(row) != NONE && copyList(row, formerNumbers, formerNext));
-        queue.memory.deliveryBudget().addGroupBytes(heapBytes() - before);
+        budget.addGroupBytes(heapBytes() - before);
     }
 
     /** Returns true, so that the row is kept. */

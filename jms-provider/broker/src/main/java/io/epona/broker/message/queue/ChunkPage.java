@@ -1,7 +1,6 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.page.PageFile;
-import java.util.function.Consumer;
 
 /** The copy of a chunk's entries in the page file. It is freed when the chunk next changes. */
 final class ChunkPage {
@@ -9,7 +8,7 @@ final class ChunkPage {
     private final ChunkSummary summary;
     private final boolean isExact;
     /** Null if there is nothing to do. */
-    private Consumer<QueueEntryChunk> deferred;
+    private Runnable deferred;
 
     private boolean isReleaseDeferred;
 
@@ -38,21 +37,27 @@ final class ChunkPage {
     }
 
     /** Like {@link #defer}, for a task that makes delayed messages ready. */
-    void deferRelease(Consumer<QueueEntryChunk> release) {
+    void deferRelease(Runnable release) {
         isReleaseDeferred = true;
         defer(release);
     }
 
     /** See {@link QueueEntryChunk#deferUntilPagedIn}. */
-    void defer(Consumer<QueueEntryChunk> task) {
-        deferred = deferred == null ? task : deferred.andThen(task);
+    void defer(Runnable task) {
+        Runnable earlier = deferred;
+        deferred = earlier == null
+                ? task
+                : () -> {
+                    earlier.run();
+                    task.run();
+                };
     }
 
-    void runDeferred(QueueEntryChunk chunk) {
-        Consumer<QueueEntryChunk> task = deferred;
+    void runDeferred() {
+        Runnable task = deferred;
         deferred = null;
         if (task != null) {
-            task.accept(chunk);
+            task.run();
         }
     }
 }

@@ -24,11 +24,23 @@ public final class DeliveryBudget {
     private static final int ROOM_FACTOR = 16;
     private static final int SKIPPING_PARTS = 3;
 
-    private final Set<MessageQueue> waiting = new LinkedHashSet<>();
+    private final Set<Waiter> waiting = new LinkedHashSet<>();
     private long limit = Long.MAX_VALUE / ROOM_FACTOR;
     private long inFlightCount;
     private long groupBytes;
     private boolean hasReleased;
+
+    /** A queue whose dispatch may have to wait for room. */
+    public interface Waiter {
+        /** The name for logs. */
+        String name();
+
+        /** The number of in-flight messages. */
+        int lockedCount();
+
+        /** Enqueues the consumers that can accept a message again, and has the queue dispatched. */
+        void retryDispatch();
+    }
 
     public void setLimit(long bytes) {
         limit = bytes;
@@ -48,17 +60,17 @@ public final class DeliveryBudget {
     }
 
     /** Whether a consumer with this many messages may get another. If not, {@link #retry} dispatches its queue again. */
-    boolean admitsDelivery(long heldCount, MessageQueue queue) {
+    boolean admitsDelivery(long heldCount, Waiter queue) {
         return heldCount < GUARANTEED_COUNT || admits(heldCount * IN_FLIGHT_BYTES, limit - usedBytes(), queue);
     }
 
     /** Likewise for a cursor that has skipped this many messages. */
-    boolean admitsSkip(long skippedCount, long skippedBytes, MessageQueue queue) {
+    boolean admitsSkip(long skippedCount, long skippedBytes, Waiter queue) {
         long room = Math.min(limit / SKIPPING_PARTS - groupBytes, limit - usedBytes());
         return skippedCount < GUARANTEED_COUNT || admits(skippedBytes, room, queue);
     }
 
-    private boolean admits(long heldBytes, long room, MessageQueue queue) {
+    private boolean admits(long heldBytes, long room, Waiter queue) {
         if (heldBytes < Math.max(0, room) * ROOM_FACTOR) {
             return true;
         }
@@ -86,7 +98,7 @@ public final class DeliveryBudget {
     }
 
     /** The queue that has waited longest, or null if none waits. */
-    public MessageQueue firstWaiting() {
+    public Waiter firstWaiting() {
         return waiting.isEmpty() ? null : waiting.iterator().next();
     }
 
@@ -98,8 +110,8 @@ public final class DeliveryBudget {
     /** Has the waiting queues dispatched again. */
     public void retry() {
         hasReleased = false;
-        List<MessageQueue> queues = List.copyOf(waiting);
+        List<Waiter> queues = List.copyOf(waiting);
         waiting.clear();
-        queues.forEach(queue -> queue.dispatcher().enqueueAll());
+        queues.forEach(Waiter::retryDispatch);
     }
 }

@@ -82,7 +82,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     private void countActive(QueueEntryChunk chunk, int change) {
         activeCount += change;
-        chunk.lane().memory().deliveryBudget().addGroupBytes((long) change * DeliveryBudget.GROUP_BYTES);
+        chunk.lane().deliveryBudget().addGroupBytes((long) change * DeliveryBudget.GROUP_BYTES);
     }
 
     private int owner(int row) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * The messages of a JMS queue or of one topic subscription, ordered by priority and arrival, and the consumers that
  * receive them in turn. The queue stores references to messages, not their content. Event loop only.
  */
-public final class MessageQueue {
+public final class MessageQueue implements DeliveryBudget.Waiter {
     /** The number of JMS priorities, 0 to 9. */
     public static final int PRIORITIES = 10;
 
@@ -83,6 +83,7 @@ public final class MessageQueue {
     }
 
     /** The name for logs and errors. */
+    @Override
     public String name() {
         return name.text();
     }
@@ -135,6 +136,11 @@ public final class MessageQueue {
         dispatcher.setGroups(null);
     }
 
+    @Override
+    public void retryDispatch() {
+        dispatcher.enqueueAll();
+    }
+
     void wake() {
         onWork.accept(this);
     }
@@ -149,7 +155,7 @@ public final class MessageQueue {
         return delayedCount;
     }
 
-    /** The number of in-flight messages. */
+    @Override
     public int lockedCount() {
         return dispatcher.lockedCount();
     }
@@ -207,7 +213,7 @@ public final class MessageQueue {
     QueuePriorityLane lane(int priority) {
         QueuePriorityLane lane = lanes[priority];
         if (lane == null) {
-            lane = new QueuePriorityLane(this, deadlines, memory);
+            lane = new QueuePriorityLane(this, deadlines, memory.compactor(), memory.pager(), memory.deliveryBudget());
             lane.setGroups(dispatcher.groups());
             lanes[priority] = lane;
         }

@@ -60,18 +60,11 @@ public final class PackedEntries {
         return isExact;
     }
 
-    /** Whether a restart restores the entry. */
-    static boolean survivesRestart(QueueEntryChunk chunk, int index) {
-        return !chunk.isGone(index)
-                && chunk.position(index) >= 0
-                && !QueueEntryAttributes.isSpilled(chunk.traits(index));
-    }
-
     /** Whether the encoding of a checkpoint keeps all state of this chunk, with the same indexes and handles. */
     private static boolean isLossless(QueueEntryChunk chunk) {
         boolean isLossless = chunk.slots == null;
         for (int i = 0; i < chunk.size() && isLossless; i++) {
-            isLossless = survivesRestart(chunk, i)
+            isLossless = ChunkSummarizer.survivesRestart(chunk, i)
                     && (chunk.state(i) == QueueEntryState.READY || chunk.dueMs(i) != 0)
                     && chunk.position(i) % (1 << POSITION_SHIFT) == 0
                     && chunk.group(i) == MessageGroupKey.asSent(chunk.group(i));
@@ -94,7 +87,9 @@ public final class PackedEntries {
     }
 
     private void pack(QueueEntryChunk chunk, boolean isToBeExact) {
-        reset((chunk.size() + 1) * (FIELDS * MAX_VARINT_LENGTH + Long.BYTES), ChunkSummary.of(chunk, !isToBeExact));
+        reset(
+                (chunk.size() + 1) * (FIELDS * MAX_VARINT_LENGTH + Long.BYTES),
+                ChunkSummarizer.summarize(chunk, !isToBeExact));
         isExact = isToBeExact;
         count = isExact ? chunk.size() : summary.count();
         putEntries(chunk);
@@ -106,7 +101,7 @@ public final class PackedEntries {
         }
         boolean hasGroups = isExact ? chunk.optional != null && chunk.optional.groups != null : summary.isGrouped();
         for (int i = 0; i < chunk.size() && hasGroups; i++) {
-            if (isExact || survivesRestart(chunk, i)) {
+            if (isExact || ChunkSummarizer.survivesRestart(chunk, i)) {
                 putGroup(isExact ? chunk.group(i) : MessageGroupKey.asSent(chunk.group(i)));
             }
         }
@@ -124,7 +119,7 @@ public final class PackedEntries {
         long number = 0;
         long position = 0;
         for (int i = 0; i < chunk.size(); i++) {
-            if (isExact || survivesRestart(chunk, i)) {
+            if (isExact || ChunkSummarizer.survivesRestart(chunk, i)) {
                 long step = (chunk.position(i) - position) >> shift;
                 put(chunk.number(i) - number);
                 put(step << 1 ^ step >> Long.SIZE - 1);

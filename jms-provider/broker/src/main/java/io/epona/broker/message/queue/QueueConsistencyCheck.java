@@ -98,7 +98,7 @@ public final class QueueConsistencyCheck {
             bytes += chunk.length(i);
             delayed += chunk.state(i) == QueueEntryState.DELAYED ? 1 : 0;
             inFlight += chunk.isInFlight(i) ? 1 : 0;
-            if (isServed && QueueEntryDeadlines.deadlineMs(chunk, i) != DeadlineHeap.NEVER && !chunk.isScheduled()) {
+            if (isServed && chunk.deadlineMs(i) != DeadlineHeap.NEVER && !chunk.isScheduled()) {
                 report("message has a delay or expiry but no timer", chunk, i);
             }
         }

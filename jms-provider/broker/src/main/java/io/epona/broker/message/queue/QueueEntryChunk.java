@@ -2,7 +2,6 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.Arrays;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -87,8 +86,8 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     /** Null if the queue is not paged. */
-    QueuePager pager() {
-        return lane.memory().pager();
+    QueuePriorityLane.Pager pager() {
+        return lane.pager();
     }
 
     /** Whether access to an entry would read the page file. */
@@ -125,7 +124,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
      * Has a task run when this paged-out chunk is next paged in, before anyone else sees an entry. The task must not use
      * another chunk. It does not run if the queue is deleted first.
      */
-    public void deferUntilPagedIn(Consumer<QueueEntryChunk> task) {
+    public void deferUntilPagedIn(Runnable task) {
         assert isPagedOut();
         page.defer(task);
     }
@@ -490,6 +489,11 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
             }
             optional.expirationsMs[index] = expirationMs;
         }
+    }
+
+    /** When an entry becomes due or expires, or {@link DeadlineHeap#NEVER}. */
+    long deadlineMs(int index) {
+        return state(index).deadlineMs(expirationMs(index), dueMs(index));
     }
 
     /** Whether any entry can have a deadline. */

@@ -12,17 +12,6 @@ public final class QueueEntryDeadlines {
 
     private QueueEntryDeadlines() {}
 
-    /** When an entry becomes due or expires, or {@link DeadlineHeap#NEVER}. */
-    static long deadlineMs(QueueEntryChunk chunk, int index) {
-        QueueEntryState state = chunk.state(index);
-        if (state == QueueEntryState.GONE || state == QueueEntryState.LOCKED) {
-            return DeadlineHeap.NEVER;
-        }
-        long expirationMs = chunk.expirationMs(index);
-        long endMs = expirationMs == 0 ? DeadlineHeap.NEVER : expirationMs;
-        return state == QueueEntryState.DELAYED ? Math.min(endMs, chunk.dueMs(index)) : endMs;
-    }
-
     /** Whether a message is waiting for redelivery and does not expire before then. */
     static boolean isAwaitingRedelivery(QueueEntryChunk chunk, int index) {
         return chunk.state(index) == QueueEntryState.DELAYED
@@ -39,7 +28,7 @@ public final class QueueEntryDeadlines {
         if (chunk.mayHaveDeadlines()) {
             long earliestMs = DeadlineHeap.NEVER;
             for (int i = 0; i < chunk.size(); i++) {
-                earliestMs = Math.min(earliestMs, deadlineMs(chunk, i));
+                earliestMs = Math.min(earliestMs, chunk.deadlineMs(i));
             }
             deadlines.schedule(chunk, earliestMs);
         }
@@ -59,7 +48,7 @@ public final class QueueEntryDeadlines {
             QueueEntryVisitor onExpired,
             QueueEntryVisitor onDeadLetter) {
         for (int i = 0; i < chunk.size(); i++) {
-            if (deadlineMs(chunk, i) > nowMs) {
+            if (chunk.deadlineMs(i) > nowMs) {
                 continue;
             }
             boolean isDeadLetter = isAwaitingDeadLetter(chunk, i);

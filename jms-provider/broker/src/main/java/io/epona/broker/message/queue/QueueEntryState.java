@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.collections.DeadlineHeap;
+
 /** The delivery state of one message in one queue. */
 enum QueueEntryState {
     /** Waiting for a consumer. */
@@ -15,6 +17,16 @@ enum QueueEntryState {
 
     static QueueEntryState of(int ordinal) {
         return STATES[ordinal];
+    }
+
+    /** When an entry in this state becomes due or expires, or {@link DeadlineHeap#NEVER}. */
+    long deadlineMs(long expirationMs, long dueMs) {
+        long endMs = expirationMs == 0 ? DeadlineHeap.NEVER : expirationMs;
+        return switch (this) {
+            case READY -> endMs;
+            case DELAYED -> Math.min(endMs, dueMs);
+            case LOCKED, GONE -> DeadlineHeap.NEVER;
+        };
     }
 
     boolean permits(QueueEntryState next) {

@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * <p>Blocks on the page file. Confined to the thread that owns the queues.
  */
-public final class QueuePager {
+public final class QueuePager implements QueuePriorityLane.Pager {
     private static final AsyncLogger LOGGER = AsyncLogger.of(QueuePager.class);
 
     /** Heap size of a {@link ChunkPage} with its address and summary, and of a chunk's node in {@link #resident}. */
@@ -81,8 +81,8 @@ public final class QueuePager {
         return isFailing;
     }
 
-    /** Called when a chunk has been resized, paged in, emptied or refilled. Never pages out that chunk. */
-    void onChanged(QueueEntryChunk chunk) {
+    @Override
+    public void onChanged(QueueEntryChunk chunk) {
         int bytes = chunk.liveCount() == 0 ? 0 : NODE_BYTES + chunk.arrayBytes();
         residentBytes += bytes - chunk.cachedBytes();
         chunk.setCachedBytes(bytes);
@@ -142,13 +142,13 @@ public final class QueuePager {
         }
     }
 
-    /** See {@link PageFile#read}. */
-    ByteBuffer read(ChunkPage page) {
+    @Override
+    public ByteBuffer read(ChunkPage page) {
         return file.read(page.address());
     }
 
-    /** Restores the arrays of a paged-out chunk. It keeps its page. If this throws, nothing has changed. */
-    void pageIn(QueueEntryChunk chunk) {
+    @Override
+    public void pageIn(QueueEntryChunk chunk) {
         ChunkPage page = chunk.page();
         packed.copyPage(chunk);
         QueueEntryChunk unpacked = packed.unpack();
@@ -157,10 +157,11 @@ public final class QueuePager {
         chunk.slots = unpacked.slots;
         readCount++;
         onChanged(chunk);
-        page.runDeferred(chunk);
+        page.runDeferred();
     }
 
-    void free(ChunkPage page) {
+    @Override
+    public void free(ChunkPage page) {
         file.free(page.address());
     }
 }

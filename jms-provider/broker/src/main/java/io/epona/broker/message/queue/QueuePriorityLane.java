@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.collections.MessageNumberRanges;
+import java.nio.ByteBuffer;
 
 /**
  * The messages of one priority in one queue, ordered by number. A cursor marks the first message that was never
@@ -28,9 +29,10 @@ final class QueuePriorityLane {
     private QueueEntryChunk foundChunk;
     private int foundIndex;
     private boolean isHidden;
-    private Object owner;
+    private DeliveryBudget.Waiter owner;
     private DeadlineHeap<QueueEntryChunk> deadlines;
-    private final QueueMemory memory;
+    private final Pager pager;
+    private final DeliveryBudget deliveryBudget;
     private final SparseChunkCompactor compactor;
     /** Null if no message of the queue has ever had a group. */
     private MessageGroupEntryListener groups;
@@ -41,15 +43,42 @@ final class QueuePriorityLane {
 
     private long observedNumber;
 
-    /** @param owner the lane's queue, as returned by {@link MessageQueue#of} */
-    QueuePriorityLane(Object owner, DeadlineHeap<QueueEntryChunk> deadlines, QueueMemory memory) {
-        this.memory = memory;
-        this.compactor = memory.compactor();
+    /** What the lane's chunks need from the {@link QueuePager}. */
+    interface Pager {
+        /** Called when a chunk has been resized, paged in, emptied or refilled. Never pages out that chunk. */
+        void onChanged(QueueEntryChunk chunk);
+
+        /** Restores the arrays of a paged-out chunk. It keeps its page. If this throws, nothing has changed. */
+        void pageIn(QueueEntryChunk chunk);
+
+        /** Returns the bytes of a page, which are valid until the next read. */
+        ByteBuffer read(ChunkPage page);
+
+        void free(ChunkPage page);
+    }
+
+    /**
+     * @param owner the lane's queue, as returned by {@link MessageQueue#of}
+     * @param pager null if the queue is not paged
+     */
+    QueuePriorityLane(
+            DeliveryBudget.Waiter owner,
+            DeadlineHeap<QueueEntryChunk> deadlines,
+            SparseChunkCompactor compactor,
+            Pager pager,
+            DeliveryBudget deliveryBudget) {
+        this.compactor = compactor;
+        this.pager = pager;
+        this.deliveryBudget = deliveryBudget;
         moveTo(owner, deadlines);
     }
 
-    QueueMemory memory() {
-        return memory;
+    Pager pager() {
+        return pager;
+    }
+
+    DeliveryBudget deliveryBudget() {
+        return deliveryBudget;
     }
 
     QueueChunkList chunks() {
@@ -61,12 +90,12 @@ final class QueuePriorityLane {
         return last;
     }
 
-    Object owner() {
+    DeliveryBudget.Waiter owner() {
         return owner;
     }
 
     /** Transfers the lane to another queue of the same broker during recovery. */
-    void moveTo(Object newOwner, DeadlineHeap<QueueEntryChunk> newDeadlines) {
+    void moveTo(DeliveryBudget.Waiter newOwner, DeadlineHeap<QueueEntryChunk> newDeadlines) {
         owner = newOwner;
         deadlines = newDeadlines;
     }
@@ -332,7 +361,7 @@ final class QueuePriorityLane {
             requeued.removeThrough(chunk.number(index));
         }
         if (skipped == null) {
-            skipped = new BusyGroupSkippedMessages(MessageQueue.of(chunk), this::isReady);
+            skipped = new BusyGroupSkippedMessages(deliveryBudget, owner, this::isReady);
         }
         skipped.add(MessageGroupKey.key(chunk.group(index)), chunk.number(index));
     }
@@ -377,7 +406,7 @@ final class QueuePriorityLane {
 
     /** Ensures that the chunk is scheduled no later than this entry's deadline. */
     void scheduleDeadline(QueueEntryChunk chunk, int index) {
-        deadlines.schedule(chunk, QueueEntryDeadlines.deadlineMs(chunk, index));
+        deadlines.schedule(chunk, chunk.deadlineMs(index));
     }
 
     /** Whether the cursor has already passed this entry. */

@@ -1,13 +1,9 @@
 package io.epona.broker.message.queue;
 
-import java.util.function.Consumer;
-
 /** Rebuilds one queue from journal records, which may be replayed out of message order and more than once. */
 public final class QueueRecovery {
     /** Runs of up to this fraction of a chunk are decoded, so that they merge into full chunks. */
     private static final int SHORT_RUN_PARTS = 8;
-
-    private static final Consumer<QueueEntryChunk> RELEASE_ALL = chunk -> releaseDue(chunk, Long.MAX_VALUE);
 
     private final MessageQueue queue;
     /** Whether any restored message belongs to a group. */
@@ -216,7 +212,7 @@ public final class QueueRecovery {
             queue.delayedCount += releaseDue(chunk, nowMs);
             QueueEntryDeadlines.schedule(queue.deadlines, chunk);
         } else if (known.earliestDueMs() <= nowMs) {
-            chunk.page().deferRelease(RELEASE_ALL);
+            chunk.page().deferRelease(() -> releaseDue(chunk, nowMs));
             queue.deadlines.schedule(chunk, known.earliestExpirationMs());
         } else {
             queue.delayedCount += known.delayedCount();

@@ -94,7 +94,7 @@ final class SelectorPriorityCursor {
             return true;
         }
         if (skipped == null) {
-            skipped = new BusyGroupSkippedMessages(MessageQueue.of(foundChunk), lane::isReady);
+            skipped = new BusyGroupSkippedMessages(lane.deliveryBudget(), lane.owner(), lane::isReady);
         }
         isBlocked = first != number && !skipped.mayGrow();
         if (isBlocked) {

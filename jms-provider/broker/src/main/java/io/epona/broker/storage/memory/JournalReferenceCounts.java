@@ -4,11 +4,10 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentReferences;
-import java.util.function.Consumer;
 
 /** Maintains the journal's reference counts for the records that queue entries refer to. Event loop only. */
 public final class JournalReferenceCounts {
-    private final Consumer<QueueEntryChunk> spread = this::spread;
+
     private SegmentReferences references;
     /** The bounds of the segment that held the previous chunk's messages. */
     private long start;
@@ -54,7 +53,7 @@ public final class JournalReferenceCounts {
             addTogether(chunk, 1);
         } else if (chunk.isPagedOut() && chunk.lowestPosition() >= references.oldestPosition()) {
             addTogether(chunk, 1);
-            chunk.deferUntilPagedIn(spread);
+            chunk.deferUntilPagedIn(() -> spread(chunk));
         } else {
             retainEach(chunk);
         }

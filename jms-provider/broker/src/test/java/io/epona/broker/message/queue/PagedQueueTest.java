@@ -188,7 +188,7 @@ class PagedQueueTest {
 
     @Test
     void shouldReturnTheHeapOfSkippedMessagesWhileOthersRemain() {
-        BusyGroupSkippedMessages skipped = new BusyGroupSkippedMessages(paged, number -> true);
+        BusyGroupSkippedMessages skipped = new BusyGroupSkippedMessages(memory.deliveryBudget(), paged, number -> true);
         long stuck = MessageGroupKey.of(1L << 40, false);
         long busy = MessageGroupKey.of(2L << 40, false);
         for (int number = 1; number <= COUNT; number++) {
