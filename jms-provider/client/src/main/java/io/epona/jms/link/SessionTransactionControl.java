@@ -194,8 +194,9 @@ public final class SessionTransactionControl {
     }
 
     RequestsAwaitingResponse.Request beginRecovery() {
+        boolean releasesAll = isTransacted || transaction.hasRejectedCommit();
         rollbackHandler.beginRecovery();
         transaction.reset();
-        return requests.begin(rollbackHandler::recoverFrame, () -> rollbackHandler.endRecovery(isTransacted));
+        return requests.begin(rollbackHandler::recoverFrame, () -> rollbackHandler.endRecovery(releasesAll));
     }
 }

@@ -48,13 +48,18 @@ public final class ConsumerRollbackHandler {
         return SessionRequestEncoder.recover(request, sessionNumber, consumers.deliveredRanges());
     }
 
-    /** Called once the broker has requeued the deliveries. Lock held. */
-    public void endRecovery(boolean isTransacted) {
+    /**
+     * Called once the broker has requeued the deliveries. Lock held.
+     *
+     * @param releasesAll whether to forget acknowledged deliveries too, because their commit has failed. A resume would
+     *     otherwise reclaim them in place of their redeliveries, and nobody would settle them
+     */
+    public void endRecovery(boolean releasesAll) {
         assert lock.isHeld();
         flow.setRecovering(false);
         consumers.orderGuard().lower();
         for (ClientConsumer consumer : consumers.all()) {
-            if (isTransacted) {
+            if (releasesAll) {
                 consumer.deliveries().releaseAll();
             } else {
                 consumer.deliveries().releaseUnacknowledged();

@@ -20,6 +20,8 @@ public final class LocalTransactionState {
     /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
     private long unsettledCommit;
 
+    private boolean hasRejectedCommit;
+
     public LocalTransactionState(SendFlowControlWindow sends, SessionConsumerSet consumers) {
         this.sends = sends;
         this.consumers = consumers;
@@ -49,7 +51,13 @@ public final class LocalTransactionState {
         }
         ErrorCodeAndText rejection = sends.awaitOutcome(unsettledCommit, "commit");
         unsettledCommit = 0;
+        hasRejectedCommit |= rejection != null;
         return rejection;
+    }
+
+    /** Whether a commit was rejected since the last {@link #reset}. Its deliveries are still marked as acknowledged. */
+    public boolean hasRejectedCommit() {
+        return hasRejectedCommit;
     }
 
     /** The exception for a commit that was rolled back. */
@@ -96,6 +104,7 @@ public final class LocalTransactionState {
 
     /** Discards the uncommitted sends and the rollback-only state. */
     public void reset() {
+        hasRejectedCommit = false;
         rollbackCause = null;
         sends.log().dropTransaction();
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.jms.EponaJms;
 import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.wire.CommitDecoder;
 import io.epona.system.jms.TestServerSessionPool;
 import io.epona.system.jms.transaction.XaTest;
 import io.epona.system.proxy.FrameProxy;
@@ -27,6 +28,8 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
@@ -157,6 +160,39 @@ class GracePeriodExpiryTest extends XaTest {
             session.close();
             successor.close();
         }
+    }
+
+    @Test
+    void shouldRedeliverTheRestOfAFailedAcknowledgementAfterAnotherReconnect() throws Exception {
+        sendAll();
+        Session session = cut.createSession(Session.CLIENT_ACKNOWLEDGE);
+        MessageConsumer consumer = consume(session);
+        consumer.receive(TIMEOUT_MS);
+        Message second = consumer.receive(TIMEOUT_MS);
+        proxy.leadTo(Ports.next());
+        proxy.rule((isToBroker, template, frame) -> template == CommitDecoder.TEMPLATE_ID ? 0 : frame.limit());
+        FutureTask<Void> acknowledgement = new FutureTask<>(() -> {
+            second.acknowledge();
+            return null;
+        });
+        new Thread(acknowledgement).start();
+        try (MessageConsumer successor = consume(other)) {
+            assertEquals(List.of("0"), receive(successor, 1));
+            other.commit();
+        }
+        proxy.rule(FrameProxy.ALL);
+        comeBack();
+        ExecutionException failure =
+                assertThrows(ExecutionException.class, () -> acknowledgement.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        assertEquals("EPONA-4005", ((JMSException) failure.getCause()).getErrorCode());
+
+        cutOff();
+        restartBroker();
+        comeBack();
+
+        // A blocking send returns only after the resume, so that nothing below comes from the old prefetch alone.
+        send(session, "invoices", "resumed");
+        assertEquals(TEXTS.subList(1, TEXTS.size()), receive(consumer, TEXTS.size() - 1));
     }
 
     @ParameterizedTest
