@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="11" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="12" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -24,6 +24,8 @@
         </composite>
         <!-- CRC-32C of an encoded message; 0 if there is none -->
         <type name="checksum" primitiveType="int32" presence="optional" nullValue="0" sinceVersion="7" />
+        <!-- One bit for each shard of a cross-shard transaction, of which the lowest is its coordinator; 0 for any other -->
+        <type name="shardSet" primitiveType="int32" presence="optional" nullValue="0" sinceVersion="12" />
         <enum name="Kind" encodingType="uint8">
             <validValue name="QUEUE">1</validValue>
             <validValue name="TOPIC">2</validValue>
@@ -231,6 +233,7 @@
         <field name="connectionIdHigh" id="4" type="int64" />
         <field name="connectionIdLow" id="5" type="int64" />
         <field name="formatId" id="6" type="int32" />
+        <field name="shards" id="11" type="shardSet" sinceVersion="12" />
         <group name="producers" id="7" dimensionType="groupSizeEncoding">
             <field name="producerId" id="1" type="int64" />
         </group>
@@ -243,6 +246,8 @@
         <field name="outcome" id="1" type="BranchOutcome" />
         <field name="completedMs" id="2" type="int64" />
         <field name="formatId" id="3" type="int32" />
+        <!-- Set while other shards may still ask for the outcome, which must be kept until then. -->
+        <field name="shards" id="6" type="shardSet" sinceVersion="12" />
         <data name="globalId" id="4" type="shortText" />
         <data name="qualifier" id="5" type="shortText" />
     </sbe:message>
@@ -282,6 +287,11 @@
     </sbe:message>
     <sbe:message name="ScheduleDeleted" id="47">
         <field name="schedule" id="1" type="int64" />
+    </sbe:message>
+    <!-- The broker is this shard of the deployment that the map describes. -->
+    <sbe:message name="ShardMapSet" id="48" sinceVersion="12">
+        <field name="shard" id="1" type="uint8" />
+        <data name="text" id="2" type="shortText" />
     </sbe:message>
     <!-- The cluster has committed all records between the previous BatchAgreed and this one. -->
     <sbe:message name="BatchAgreed" id="50">

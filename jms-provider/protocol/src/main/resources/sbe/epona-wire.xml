@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="16" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="17" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -23,6 +23,8 @@
         </composite>
         <!-- CRC-32C of an encoded message; 0 if there is none -->
         <type name="checksum" primitiveType="int32" presence="optional" nullValue="0" />
+        <!-- One bit for each shard of a cross-shard transaction, of which the lowest is its coordinator; 0 for any other -->
+        <type name="shardSet" primitiveType="int32" presence="optional" nullValue="0" />
         <enum name="DestinationKind" encodingType="uint8">
             <validValue name="NONE">0</validValue>
             <validValue name="QUEUE">1</validValue>
@@ -101,6 +103,12 @@
             <validValue name="HEURISTICALLY_COMMITTED">4</validValue>
             <validValue name="HEURISTICALLY_ROLLED_BACK">5</validValue>
         </enum>
+        <enum name="ResolutionStep" encodingType="uint8">
+            <validValue name="QUERY">1</validValue>
+            <validValue name="COMMIT">2</validValue>
+            <validValue name="ROLLBACK">3</validValue>
+            <validValue name="DONE">4</validValue>
+        </enum>
         <set name="DeliveryFlags" encodingType="uint8">
             <choice name="persistent">0</choice>
             <choice name="grouped">1</choice>
@@ -116,6 +124,10 @@
         <field name="connectionIdHigh" id="4" type="int64" />
         <field name="connectionIdLow" id="5" type="int64" />
         <field name="heartbeatMs" id="6" type="uint32" />
+        <field name="routes" id="9" type="uint8" sinceVersion="17" />
+        <field name="shard" id="10" type="uint8" sinceVersion="17" />
+        <field name="shardMapId" id="11" type="int64" sinceVersion="17" />
+        <field name="shardMapVersion" id="12" type="int64" sinceVersion="17" />
         <data name="clientId" id="7" type="shortText" />
         <data name="product" id="8" type="shortText" />
     </sbe:message>
@@ -128,6 +140,7 @@
         <field name="resumeGraceMs" id="6" type="uint32" />
         <field name="checksSends" id="8" type="uint8" sinceVersion="9" />
         <field name="acceptsCompression" id="9" type="uint8" sinceVersion="15" />
+        <field name="sharded" id="10" type="uint8" sinceVersion="17" />
         <data name="product" id="7" type="shortText" />
     </sbe:message>
     <sbe:message name="Disconnect" id="3">
@@ -399,6 +412,7 @@
         <field name="verb" id="3" type="BranchVerb" />
         <field name="parts" id="4" type="uint32" />
         <field name="formatId" id="5" type="int32" />
+        <field name="shards" id="8" type="shardSet" sinceVersion="17" />
         <data name="globalId" id="6" type="shortText" />
         <data name="qualifier" id="7" type="shortText" />
     </sbe:message>
@@ -722,6 +736,38 @@
         <field name="force" id="2" type="uint8" />
         <data name="clientId" id="3" type="shortText" />
         <data name="subscription" id="4" type="shortText" />
+    </sbe:message>
+
+    <!-- Shards. The map is text; see ShardMap -->
+    <sbe:message name="ShardMapChanged" id="210" sinceVersion="17">
+        <field name="shard" id="1" type="uint8" />
+        <data name="text" id="2" type="shortText" />
+    </sbe:message>
+    <sbe:message name="ShardMapApplied" id="211" sinceVersion="17">
+        <field name="mapVersion" id="1" type="int64" />
+    </sbe:message>
+    <sbe:message name="SetShardMap" id="212" sinceVersion="17">
+        <field name="request" id="1" type="uint32" />
+        <field name="shard" id="2" type="uint8" />
+        <data name="text" id="3" type="shortText" />
+    </sbe:message>
+    <!-- From one shard to another, through any client that routes -->
+    <sbe:message name="ResolveBranch" id="213" sinceVersion="17">
+        <field name="step" id="1" type="ResolutionStep" />
+        <field name="to" id="2" type="uint8" />
+        <field name="from" id="3" type="shardSet" />
+        <field name="formatId" id="4" type="int32" />
+        <data name="globalId" id="5" type="shortText" />
+        <data name="qualifier" id="6" type="shortText" />
+    </sbe:message>
+    <sbe:message name="CreateSubscription" id="214" sinceVersion="17">
+        <field name="request" id="1" type="uint32" />
+        <field name="shared" id="2" type="uint8" />
+        <field name="noLocal" id="3" type="uint8" />
+        <data name="clientId" id="4" type="shortText" />
+        <data name="subscription" id="5" type="shortText" />
+        <data name="topic" id="6" type="shortText" />
+        <data name="selector" id="7" type="shortText" />
     </sbe:message>
 
     <!-- The message: encoded once by the producing client, stored and delivered as these bytes -->

@@ -371,6 +371,7 @@ final class FuzzFrames {
                 .request(values.number(9))
                 .session(session())
                 .verb(BranchVerb.values()[values.random().nextInt(7)])
+                .shards(0)
                 .parts(values.random().nextInt(2))
                 .formatId(1)
                 .putGlobalId(id, 0, id.length)

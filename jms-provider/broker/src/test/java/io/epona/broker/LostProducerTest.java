@@ -122,6 +122,7 @@ class LostProducerTest {
                     .connectionIdHigh(1)
                     .connectionIdLow(1)
                     .heartbeatMs(10_000)
+                    .routes((short) 0)
                     .clientId("")
                     .product("test");
             say(hello.encodedLength());

@@ -166,6 +166,7 @@ final class SimulatedBranch {
                 .request(request)
                 .session(session)
                 .verb(phase.verb)
+                .shards(0)
                 .parts(phase == Phase.PREPARING || phase == Phase.COMMITTING_AT_ONCE ? 1 : 0)
                 .formatId(1)
                 .putGlobalId(globalId, 0, globalId.length)

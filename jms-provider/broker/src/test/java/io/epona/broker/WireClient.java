@@ -89,6 +89,7 @@ public final class WireClient implements AutoCloseable {
                 .connectionIdHigh(connectionId)
                 .connectionIdLow(connectionId)
                 .heartbeatMs(heartbeatMs)
+                .routes((short) 0)
                 .clientId(clientId)
                 .product("test");
         return write(hello.encodedLength());

@@ -197,6 +197,7 @@ class WireLimitsTest {
                 .wrapAndApplyHeader(frame, 0, header)
                 .session(1)
                 .verb(BranchVerb.PREPARE)
+                .shards(0)
                 .formatId(formatId)
                 .globalId("g");
         socket.send(frame);

@@ -1,9 +1,9 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.ServerSessionPool;
@@ -34,7 +34,7 @@ final class ConnectionConsumerSet {
 
     /** Opens a consumer, which takes ownership of the session. Blocks until the broker has accepted it. */
     EponaConnectionConsumer open(
-            ClientSession session, ConsumerDestinationSpec spec, ServerSessionPool pool, int maxMessages)
+            ShardedSession session, ConsumerDestinationSpec spec, ServerSessionPool pool, int maxMessages)
             throws JMSException {
         boolean isOpen = false;
         try {
@@ -63,7 +63,7 @@ final class ConnectionConsumerSet {
     }
 
     void setStarted(boolean isStarted) {
-        open.forEach(consumer -> consumer.protocolSession().receiving().setStarted(isStarted));
+        open.forEach(consumer -> consumer.protocolSession().setStarted(isStarted));
     }
 
     /** Closes all consumers before the connection closes. Returns the last failure, or null. */

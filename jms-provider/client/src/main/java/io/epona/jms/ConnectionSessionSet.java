@@ -1,7 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ClientSession;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class ConnectionSessionSet {
             }
             sessions.add(state);
             state.dispatcher().setPaused(isPaused);
-            state.protocolSession().receiving().setStarted(isStarted);
+            state.protocolSession().setStarted(isStarted);
         } finally {
             lock.unlock();
         }
@@ -107,7 +107,7 @@ final class ConnectionSessionSet {
         try {
             isStarted = started;
             for (JmsSessionState session : sessions) {
-                session.protocolSession().receiving().setStarted(started);
+                session.protocolSession().setStarted(started);
             }
             setPaused(false);
         } finally {
@@ -143,12 +143,12 @@ final class ConnectionSessionSet {
      * Gives the session of a new connection consumer the current start state; returns whether the connection is
      * closing.
      */
-    boolean startConsumerSession(ClientSession session) {
+    boolean startConsumerSession(ShardedSession session) {
         boolean isTooLate;
         lock.lock();
         try {
             isTooLate = isClosing;
-            session.receiving().setStarted(isStarted && !isPaused);
+            session.setStarted(isStarted && !isPaused);
         } finally {
             lock.unlock();
         }

@@ -3,8 +3,8 @@ package io.epona.jms;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.BrowserEnumeration;
-import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.shard.ShardedBrowser;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -46,13 +46,13 @@ final class EponaBrowser implements QueueBrowser {
     @Override
     public Enumeration<Message> getEnumeration() throws JMSException {
         checkOpen();
-        BrowserSnapshot snapshot = session.protocolSession().browsing().snapshot(queue.name(), selector);
+        ShardedBrowser snapshot = session.protocolSession().consumers().browse(queue.name(), selector);
         return new BrowserEnumeration(() -> isClosed ? null : fetch(snapshot));
     }
 
-    private Message fetch(BrowserSnapshot snapshot) throws JMSException {
+    private Message fetch(ShardedBrowser snapshot) throws JMSException {
         session.checkOpen();
-        InboundDelivery delivery = session.protocolSession().browsing().next(snapshot);
+        InboundDelivery delivery = snapshot.next();
         return delivery == null ? null : session.decodeBrowsed(delivery);
     }
 

@@ -3,8 +3,6 @@ package io.epona.jms;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.BrokerUriAndCredentials;
-import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ExceptionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
@@ -12,6 +10,8 @@ import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriText;
@@ -39,7 +39,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     private final EponaRuntime runtime;
     private final MessagingDomain domain;
     private final EponaUri uri;
-    private final ResumableConnection link;
+    private final ShardedConnection link;
     private final TemporaryDestinationFactory temporaries;
     private final DeserializationFilter objectFilter;
     private final ForeignSyntaxCheck foreignSyntax;
@@ -68,8 +68,8 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
                 .allowing(uri.text(UriText.OBJECT_CLASSES))
                 .allowing(System.getProperty(OBJECT_CLASSES_PROPERTY));
         this.foreignSyntax = runtime.foreignSyntaxCheck(uri);
-        this.link = ResumableConnection.connect(target, runtime.client(), exceptionDispatcher::add);
-        this.temporaries = new TemporaryDestinationFactory(link.temporaryNames());
+        this.link = new ShardedConnection(target, runtime.client(), exceptionDispatcher::add);
+        this.temporaries = new TemporaryDestinationFactory(link::temporaryNames);
         runtime.threads().enter();
     }
 
@@ -109,6 +109,11 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
         return foreignSyntax;
     }
 
+    @Override
+    public String clientId() {
+        return clientId == null ? "" : clientId;
+    }
+
     private void checkOpen() throws JMSException {
         if (isClosed) {
             throw JmsExceptionFactory.of(ErrorCode.CLOSED, "connection is closed");
@@ -122,7 +127,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
         lock.lock();
         try {
             isUsed = true;
-            finalClientId = clientId == null ? "" : clientId;
+            finalClientId = clientId();
         } finally {
             lock.unlock();
         }
@@ -220,7 +225,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     EponaSession open(int mode, MessagingDomain sessionDomain) throws JMSException {
         SessionModeValidator.requireMode(mode);
         use();
-        ClientSession session = link.openSession(mode == Session.SESSION_TRANSACTED);
+        ShardedSession session = link.openSession(mode == Session.SESSION_TRANSACTED);
         return sessions.add(JmsSessionState.of(this, session, mode), sessionDomain);
     }
 
@@ -231,7 +236,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
     }
 
     @Override
-    public ResumableConnection link() {
+    public ShardedConnection link() {
         return link;
     }
 
@@ -320,7 +325,7 @@ sealed class EponaConnection implements QueueConnection, TopicConnection, Sessio
             throws JMSException {
         ConnectionConsumerSet.require(pool, maxMessages);
         use();
-        ClientSession session = link.openSession(false);
+        ShardedSession session = link.openSession(false);
         EponaConnectionConsumer consumer = connectionConsumers.open(session, spec, pool, maxMessages);
         boolean isTooLate = sessions.startConsumerSession(session);
         if (isTooLate) {

@@ -2,17 +2,20 @@ package io.epona.jms;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.ServerSessionLoader;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.shard.ShardConsumer;
+import io.epona.jms.shard.ShardedConsumer;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.ConnectionConsumer;
 import jakarta.jms.JMSException;
 import jakarta.jms.ServerSession;
 import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -30,20 +33,22 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private final ConnectionConsumerSet owner;
     private final ServerSessionPool pool;
     private final int maxMessages;
-    private final ClientSession protocolSession;
+    private final ShardedSession protocolSession;
     private final SessionLock lock;
-    private final ServerSessionLoader loader;
-    private final ClientConsumer consumer;
+
+    private final ShardedConsumer consumer;
     /** Held during a close. */
     private final ReentrantLock closing = new ReentrantLock();
 
     private volatile boolean isClosing;
     private long pauseMs = MIN_PAUSE_MS;
+    /** The shard from which the next load comes. */
+    private ShardConsumer due;
 
     /** Blocks until the broker has accepted the consumer. */
     EponaConnectionConsumer(
             ConnectionConsumerSet owner,
-            ClientSession protocolSession,
+            ShardedSession protocolSession,
             ConsumerDestinationSpec spec,
             ServerSessionPool pool,
             int maxMessages)
@@ -53,24 +58,22 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         this.maxMessages = maxMessages;
         this.protocolSession = protocolSession;
         this.lock = protocolSession.lock();
-        this.loader = protocolSession.loader();
         this.consumer = protocolSession
                 .consumers()
-                .open(protocolSession
-                        .administration()
-                        .resolveStartPosition(spec)
-                        .loading());
+                .open(spec.loading(), owner.connection().clientId());
     }
 
     /** Starts the thread, which loads messages while the connection is started. */
     void start() {
-        Thread thread =
-                new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId()));
+        Thread thread = new Thread(
+                this::run,
+                "epona-connection-consumer-"
+                        + Long.toHexString(protocolSession.shards().first().producerId()));
         thread.setDaemon(true);
         thread.start();
     }
 
-    ClientSession protocolSession() {
+    ShardedSession protocolSession() {
         return protocolSession;
     }
 
@@ -96,17 +99,31 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private boolean awaitMessages() {
         lock.lock();
         try {
-            lock.awaitArrival(() -> isOver() || loader.isDue(consumer));
+            lock.awaitArrival(() -> isOver() || findDue());
             return !isOver();
         } finally {
             lock.unlock();
         }
     }
 
+    /** Finds a shard that has messages to load, starting after the last one. Lock held. */
+    private boolean findDue() {
+        List<ShardConsumer> attached = consumer.attached();
+        int last = due == null ? 0 : attached.indexOf(due);
+        for (int i = 1; i <= attached.size(); i++) {
+            ShardConsumer next = attached.get((last + i) % attached.size());
+            if (next.session().loader().isDue(next.consumer())) {
+                due = next;
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether the consumer is closed or has failed permanently; a failure was already reported. Lock held. */
     private boolean isOver() {
         assert lock.isHeld();
-        return isClosing || lock.hasFailed() || protocolSession.receiving().hasFailed(consumer);
+        return isClosing || lock.hasFailed() || consumer.hasFailed();
     }
 
     /** Returns whether a server session was started successfully. */
@@ -143,8 +160,16 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
      */
     private boolean load(JmsSessionState target, ServerSession server) throws JMSException {
         try {
-            return loader.isDueNow(consumer)
-                    && loader.load(consumer, target.protocolSession().receiving(), maxMessages, target.loaded()::add);
+            ServerSessionLoader loader = due.session().loader();
+            ClientSession into =
+                    target.protocolSession().shards().find(due.session().shard());
+            return into != null
+                    && loader.isDueNow(due.consumer())
+                    && loader.load(
+                            due.consumer(),
+                            into.receiving(),
+                            maxMessages,
+                            load -> target.loaded().add(new ShardConsumer(into, load)));
         } catch (JMSException | RuntimeException e) {
             returnToPool(server, e);
             throw e;
@@ -177,7 +202,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
         if (loaded != null && loaded.isOpen()) {
             try {
                 loaded.returnDeliveries();
-                protocolSession.transactions().returnPrefetched();
+                due.session().transactions().returnPrefetched();
             } catch (JMSException e) {
                 // The messages stay in the session and are delivered on its next run.
                 failure.addSuppressed(e);

@@ -5,12 +5,12 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.listener.ConsumerWithListener;
 import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
-import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.MessageArrivalListener;
-import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.shard.ShardConsumer;
+import io.epona.jms.shard.ShardedConsumer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -31,8 +31,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private final EponaDestination destination;
     private final ConsumerDestinationSpec spec;
     private final SessionLock lock;
-    private final SessionReceiver receiving;
-    private final ClientConsumer consumer;
+
+    private final ShardedConsumer consumer;
     private MessageListener listener;
     private boolean isListening;
     private boolean isQueued;
@@ -52,18 +52,18 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     /** The message that {@link #peekNext} has decoded but not consumed; usually null. */
     private Received peeked;
 
-    private record Received(EponaMessage message, InboundDelivery delivery) {}
+    private record Received(EponaMessage message, ShardConsumer source, InboundDelivery delivery) {}
 
     EponaConsumer(
             JmsSessionState session,
             EponaDestination destination,
             ConsumerDestinationSpec spec,
-            ClientConsumer consumer) {
+            ShardedConsumer consumer) {
         this.session = session;
         this.destination = destination;
         this.spec = spec;
         this.lock = session.protocolSession().lock();
-        this.receiving = session.protocolSession().receiving();
+
         this.consumer = consumer;
     }
 
@@ -167,7 +167,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             if (next == null) {
                 return null;
             }
-            settle(next.delivery());
+            session.settle(next.source(), next.delivery());
             return next.message();
         } finally {
             lock.unlock();
@@ -221,10 +221,10 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private boolean takePeeked(Received next) throws JMSException {
         lock.lock();
         try {
-            boolean isNext = session.protocolSession().peekDelivery(consumer) == next.delivery();
+            boolean isNext = session.protocolSession().branches().mayDeliver() && consumer.peek() == next.delivery();
             if (isNext) {
                 peeked = null;
-                settle(receiving.next(consumer, false));
+                session.settle(next.source(), consumer.takePeeked());
             }
             return isNext;
         } finally {
@@ -254,7 +254,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                     return null;
                 } else {
                     // The broker may have messages that have not arrived yet.
-                    receiving.pollBroker(consumer, timeoutNs <= 0);
+                    consumer.poll(timeoutNs <= 0);
                     hasPolled = true;
                 }
             }
@@ -305,7 +305,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "consumer has a message listener: destination=" + destination);
         }
-        if (receiving.isStarted()) {
+        if (session.protocolSession().shards().first().receiving().isStarted()) {
             session.checkNotReservedForListeners("MessageConsumer.receive");
         }
     }
@@ -313,16 +313,16 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     /** Peeks at the next unexpired message; null if there is none. */
     private Received peekNext(boolean mayFetch) throws JMSException {
         session.protocolSession().branches().checkBranchNotEnded();
-        InboundDelivery delivery = session.protocolSession().peekDelivery(consumer);
+        InboundDelivery delivery = consumer.peek();
         while (delivery != null) {
             if (peeked == null || peeked.delivery() != delivery) {
-                peeked = new Received(session.peek(consumer, delivery), delivery);
+                peeked = new Received(session.peek(consumer.source(), delivery), consumer.source(), delivery);
             }
             if (!isExpired(peeked.message())) {
                 return peeked;
             }
-            session.discard(consumer, receiving.next(consumer, false));
-            delivery = session.protocolSession().peekDelivery(consumer);
+            consumer.source().expire(consumer.takePeeked());
+            delivery = consumer.peek();
         }
         // Nothing is prefetched: continue like an ordinary receive.
         return takeNext(mayFetch);
@@ -331,14 +331,14 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     /** Takes the next message that has not expired; null if there is none. */
     private Received takeNext(boolean mayFetch) throws JMSException {
         session.protocolSession().branches().checkBranchNotEnded();
-        InboundDelivery delivery = receiving.next(consumer, mayFetch);
+        InboundDelivery delivery = session.protocolSession().branches().mayDeliver() ? consumer.next(mayFetch) : null;
         while (delivery != null) {
             EponaMessage message = decode(delivery);
             if (!isExpired(message)) {
-                return new Received(message, delivery);
+                return new Received(message, consumer.source(), delivery);
             }
-            session.discard(consumer, delivery);
-            delivery = receiving.next(consumer, mayFetch);
+            consumer.source().expire(delivery);
+            delivery = consumer.next(mayFetch);
         }
         return null;
     }
@@ -346,7 +346,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private EponaMessage decode(InboundDelivery delivery) throws JMSException {
         Received known = peeked;
         peeked = null;
-        return known != null && known.delivery() == delivery ? known.message() : session.decode(consumer, delivery);
+        return known != null && known.delivery() == delivery
+                ? known.message()
+                : session.decode(consumer.source(), delivery);
     }
 
     static boolean isExpired(EponaMessage message) {
@@ -389,10 +391,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             Received next = takeNext(true);
             return next == null
                     ? null
-                    : new MessageListenerInvocation(session, this, listener, next.delivery(), next.message());
+                    : new MessageListenerInvocation(
+                            session, this, next.source(), listener, next.delivery(), next.message());
         } catch (JMSException e) {
             LOG.warn("message could not be delivered to a listener: destination={}", destination, e);
-            if (receiving.hasFailed(consumer)) {
+            if (consumer.hasFailed()) {
                 session.dispatcher().remove(this);
             } else {
                 // The next message may succeed.
@@ -400,12 +403,6 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             }
             return null;
         }
-    }
-
-    /** Called when the application has consumed a message. Lock held. */
-    void settle(InboundDelivery delivery) {
-        assert lock.isHeld();
-        session.settle(consumer, delivery);
     }
 
     private void checkOpen() throws JMSException {
@@ -446,7 +443,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             markClosed();
         });
         session.remove(this);
-        receiving.lifecycle().close(consumer);
+        session.protocolSession().consumers().close(consumer);
     }
 
     private void locked(Runnable action) {

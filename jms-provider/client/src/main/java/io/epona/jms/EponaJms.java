@@ -66,7 +66,7 @@ public final class EponaJms {
         }
         try (Session session = connection.createSession()) {
             if (session instanceof EponaSession own) {
-                return own.state().protocolSession().administration().isStored(messageId);
+                return own.state().protocolSession().isStored(messageId);
             }
         }
         throw JmsExceptionFactory.of(

@@ -207,7 +207,7 @@ sealed class EponaSession implements QueueSession, TopicSession permits EponaXAS
         state.checkOpen();
         state.foreignSyntax().check(own);
         String sent = SelectorValidator.require(selector);
-        state.protocolSession().browsing().check(own.name(), sent);
+        state.protocolSession().consumers().checkBrowser(own.name(), sent);
         return new EponaBrowser(state, own, sent);
     }
 

@@ -1,7 +1,7 @@
 package io.epona.jms;
 
-import io.epona.jms.link.ResumableConnection;
-import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedXaBranches;
 import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
@@ -25,8 +25,8 @@ final class EponaXAResource implements XAResource {
     private static final long DEFAULT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(5);
 
     private final JmsSessionState state;
-    private final ResumableConnection connection;
-    private final SessionXaBranches branches;
+    private final ShardedConnection connection;
+    private final ShardedXaBranches branches;
     /** 0 for the broker's default. */
     private volatile int timeoutSeconds;
     /** The broker's default; 0 until it has been queried. */
@@ -168,7 +168,8 @@ final class EponaXAResource implements XAResource {
         if (!isStart) {
             return NONE;
         }
-        return call(() -> branches.list(false).stream().map(XaBranchInfo::xid).toArray(Xid[]::new));
+        return call(() ->
+                branches.list(false).stream().map(XaBranchInfo::xid).distinct().toArray(Xid[]::new));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.epona.jms;
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SessionSender;
 import io.epona.jms.listener.AsyncSend;
 import io.epona.jms.listener.CompletionListenerDispatcher;
@@ -12,6 +11,7 @@ import io.epona.jms.message.ForeignMessageCopier;
 import io.epona.jms.message.JmsMessageEncoder;
 import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
@@ -29,7 +29,10 @@ final class JmsMessageSender {
     private static final int KEPT_LENGTH = 1024 * 1024;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final SessionSender sender;
+    private final ShardedSession session;
+    /** That of shard 0, for the options that all share. */
+    private final SessionSender first;
+
     private final CompletionListenerDispatcher completions;
     private final ForeignSyntaxCheck foreignSyntax;
     private final String idPrefix;
@@ -38,11 +41,12 @@ final class JmsMessageSender {
     private long messageCount;
 
     JmsMessageSender(
-            ClientSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
+            ShardedSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
         this.foreignSyntax = foreignSyntax;
-        this.sender = session.sender();
+        this.session = session;
+        this.first = session.shards().first().sender();
         this.completions = completions;
-        this.idPrefix = "ID:" + Long.toHexString(session.producerId()) + "-";
+        this.idPrefix = "ID:" + Long.toHexString(session.shards().first().producerId()) + "-";
     }
 
     /**
@@ -63,24 +67,25 @@ final class JmsMessageSender {
         }
         DestinationValidator.requireSendable(destination);
         if (listener != null) {
-            completions.awaitRoom(sender.timeoutMs(), destination.name());
+            completions.awaitRoom(first.timeoutMs(), destination.name());
         }
-        long sequence;
+        ShardedSession.Sent sent;
         lock.lock();
         try {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
             foreignSyntax.check(own);
             setHeaders(own, destination, options);
             EncodedMessageSlice encoded = encode(own);
-            EncodedMessageSlice sent = sender.isCompressing() ? encoded.compressed() : encoded;
+            EncodedMessageSlice written = first.isCompressing() ? encoded.compressed() : encoded;
             if (own != message) {
                 // Before the send: the other provider's setters may throw, and a caller that retries must make no
                 // copies.
                 ForeignMessageCopier.copySendHeaders(own, message);
             }
-            sequence = sender.send(sent, options.isPersistent(), listener == null, destination);
+            sent = session.send(written, options.isPersistent(), listener == null, destination, own.groupId());
             if (listener != null) {
-                completions.add(new AsyncSend(sequence, message, encoded.length(), listener, sender, producer));
+                completions.add(
+                        new AsyncSend(sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
             }
         } finally {
             if (buffer.capacity() > KEPT_LENGTH) {
@@ -88,8 +93,8 @@ final class JmsMessageSender {
             }
             lock.unlock();
         }
-        if (listener == null && sequence != 0) {
-            sender.awaitSent(sequence, destination.name());
+        if (listener == null && sent.sequence() != 0) {
+            sent.sender().awaitSent(sent.sequence(), destination.name());
         }
     }
 

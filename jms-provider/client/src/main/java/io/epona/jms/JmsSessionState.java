@@ -2,8 +2,6 @@ package io.epona.jms;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.listener.MessageListenerDispatcher;
@@ -11,11 +9,13 @@ import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.message.MessageAcknowledgeCallback;
 import io.epona.jms.migration.ForeignSyntaxCheck;
-import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.shard.ShardConsumer;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -36,7 +36,7 @@ final class JmsSessionState {
     private static final int FRESH_COUNT = 4_096;
 
     private final SessionOwnerConnection connection;
-    private final ClientSession protocolSession;
+    private final ShardedSession protocolSession;
     private final SessionLock lock;
     private final int mode;
     private final boolean isXa;
@@ -53,7 +53,7 @@ final class JmsSessionState {
 
     private volatile boolean isClosed;
 
-    private JmsSessionState(SessionOwnerConnection connection, ClientSession protocolSession, int mode, boolean isXa) {
+    private JmsSessionState(SessionOwnerConnection connection, ShardedSession protocolSession, int mode, boolean isXa) {
         this.isXa = isXa;
         this.connection = connection;
         this.protocolSession = protocolSession;
@@ -63,7 +63,7 @@ final class JmsSessionState {
         ListenerThreadPool threads = connection.listenerThreads();
         this.dispatcher = new MessageListenerDispatcher(lock, threads);
         this.completions = new CompletionListenerDispatcher(
-                lock, threads, protocolSession.sender().completionBacklogLimit());
+                lock, threads, protocolSession.shards().first().sender().completionBacklogLimit());
         lock.onArrival(() -> {
             dispatcher.scheduleIfReady();
             completions.scheduleIfReady();
@@ -73,23 +73,23 @@ final class JmsSessionState {
         this.closer = new SessionCloser(this, connection);
     }
 
-    static JmsSessionState of(SessionOwnerConnection connection, ClientSession protocolSession, int mode) {
+    static JmsSessionState of(SessionOwnerConnection connection, ShardedSession protocolSession, int mode) {
         return new JmsSessionState(connection, protocolSession, mode, false);
     }
 
     /** Creates the state of an XA session. */
-    static JmsSessionState xa(SessionOwnerConnection connection, ClientSession protocolSession) {
+    static JmsSessionState xa(SessionOwnerConnection connection, ShardedSession protocolSession) {
         return new JmsSessionState(connection, protocolSession, Session.SESSION_TRANSACTED, true);
     }
 
-    ResumableConnection connectionLink() {
+    ShardedConnection connectionLink() {
         return connection.link();
     }
 
     /** The acknowledgement mode for a message received now. Lock held. */
     int acknowledgeMode() {
         assert lock.isHeld();
-        return isXa && !protocolSession.branches().work().isActive() ? Session.AUTO_ACKNOWLEDGE : mode;
+        return isXa && !protocolSession.branches().isAssociated() ? Session.AUTO_ACKNOWLEDGE : mode;
     }
 
     private void checkNotXa(String method) throws JMSException {
@@ -101,7 +101,7 @@ final class JmsSessionState {
         }
     }
 
-    ClientSession protocolSession() {
+    ShardedSession protocolSession() {
         return protocolSession;
     }
 
@@ -156,18 +156,18 @@ final class JmsSessionState {
     }
 
     /** Decodes a message that was delivered. Lock held. */
-    EponaMessage decode(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+    EponaMessage decode(ShardConsumer consumer, InboundDelivery delivery) throws JMSException {
         assert lock.isHeld();
         return decode(consumer, delivery, delivery.takeMessage());
     }
 
     /** Decodes a message without consuming it. Lock held. */
-    EponaMessage peek(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+    EponaMessage peek(ShardConsumer consumer, InboundDelivery delivery) throws JMSException {
         assert lock.isHeld();
         return decode(consumer, delivery, delivery.message());
     }
 
-    private EponaMessage decode(ClientConsumer consumer, InboundDelivery delivery, byte[] encoded) throws JMSException {
+    private EponaMessage decode(ShardConsumer consumer, InboundDelivery delivery, byte[] encoded) throws JMSException {
         if (++decodedCount == FRESH_COUNT) {
             decoder = newDecoder();
             decodedCount = 0;
@@ -209,13 +209,11 @@ final class JmsSessionState {
     }
 
     /** Acknowledges a consumed message, if the mode is automatic. Lock held. */
-    void settle(ClientConsumer consumer, InboundDelivery delivery) {
+    void settle(ShardConsumer consumer, InboundDelivery delivery) {
         assert lock.isHeld();
         int current = acknowledgeMode();
-        if (current == Session.AUTO_ACKNOWLEDGE) {
-            protocolSession.receiving().acknowledge(consumer, delivery);
-        } else if (current == Session.DUPS_OK_ACKNOWLEDGE) {
-            protocolSession.receiving().acknowledgeLazily(consumer, delivery);
+        if (current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE) {
+            consumer.acknowledge(delivery, current == Session.DUPS_OK_ACKNOWLEDGE);
         }
     }
 
@@ -236,22 +234,16 @@ final class JmsSessionState {
         }
     }
 
-    private void acknowledge(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
+    private void acknowledge(ShardConsumer consumer, InboundDelivery delivery) throws JMSException {
         checkOpen();
-        protocolSession.transactions().acknowledgeOnly(consumer, delivery);
-    }
-
-    /** Discards an expired message. Lock held. */
-    void discard(ClientConsumer consumer, InboundDelivery delivery) {
-        assert lock.isHeld();
-        protocolSession.receiving().expire(consumer, delivery);
+        consumer.acknowledgeOnly(delivery);
     }
 
     /** In the client and individual modes, acknowledges all consumed messages and blocks until that is durable. */
     void acknowledge() throws JMSException {
         checkOpen();
         if (mode == Session.CLIENT_ACKNOWLEDGE || mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE) {
-            protocolSession.transactions().acknowledge();
+            protocolSession.transactions().commit();
         }
     }
 
@@ -273,12 +265,7 @@ final class JmsSessionState {
         checkOpen();
         foreignSyntax().check(destination);
         EponaConsumer consumer = new EponaConsumer(
-                this,
-                destination,
-                spec,
-                protocolSession
-                        .consumers()
-                        .open(protocolSession.administration().resolveStartPosition(spec)));
+                this, destination, spec, protocolSession.consumers().open(spec, connection.clientId()));
         lock.lock();
         try {
             if (!isClosed) {
@@ -308,7 +295,7 @@ final class JmsSessionState {
         if (name == null || name.isEmpty()) {
             throw JmsExceptionFactory.of(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: subscription=" + name);
         }
-        protocolSession.unsubscribe(DestinationValidator.requireSubscription(name));
+        protocolSession.consumers().unsubscribe(DestinationValidator.requireSubscription(name));
     }
 
     void commit() throws JMSException {

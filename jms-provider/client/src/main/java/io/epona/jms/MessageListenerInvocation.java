@@ -4,12 +4,14 @@ import io.epona.jms.listener.ConsumerWithListener;
 import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.shard.ShardConsumer;
 import jakarta.jms.MessageListener;
 
 /** One invocation of a consumer's message listener. */
 final class MessageListenerInvocation implements ListenerInvocation {
     private final JmsSessionState session;
     private final EponaConsumer consumer;
+    private final ShardConsumer source;
     private final MessageListener listener;
     private final InboundDelivery delivery;
     private final EponaMessage message;
@@ -18,11 +20,13 @@ final class MessageListenerInvocation implements ListenerInvocation {
     MessageListenerInvocation(
             JmsSessionState session,
             EponaConsumer consumer,
+            ShardConsumer source,
             MessageListener listener,
             InboundDelivery delivery,
             EponaMessage message) {
         this.session = session;
         this.consumer = consumer;
+        this.source = source;
         this.listener = listener;
         this.delivery = delivery;
         this.message = message;
@@ -44,7 +48,7 @@ final class MessageListenerInvocation implements ListenerInvocation {
     public void finish() {
         session.protocolSession().branches().onListenerReturned();
         if (isConsumed) {
-            consumer.settle(delivery);
+            session.settle(source, delivery);
         }
     }
 

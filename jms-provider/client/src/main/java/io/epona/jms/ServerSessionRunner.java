@@ -2,10 +2,9 @@ package io.epona.jms;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.message.EponaMessage;
-import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.shard.ShardConsumer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -21,14 +20,13 @@ final class ServerSessionRunner {
 
     private final JmsSessionState session;
     private final SessionLock lock;
-    private final SessionReceiver receiving;
-    private final ArrayDeque<ClientConsumer> loads = new ArrayDeque<>();
+
+    private final ArrayDeque<ShardConsumer> loads = new ArrayDeque<>();
     private MessageListener listener;
 
     ServerSessionRunner(JmsSessionState session) {
         this.session = session;
         this.lock = session.protocolSession().lock();
-        this.receiving = session.protocolSession().receiving();
     }
 
     MessageListener listener() {
@@ -65,7 +63,7 @@ final class ServerSessionRunner {
     }
 
     /** Adds loaded messages. Lock held. */
-    void add(ClientConsumer loaded) {
+    void add(ShardConsumer loaded) {
         assert lock.isHeld();
         loads.add(loaded);
     }
@@ -92,7 +90,10 @@ final class ServerSessionRunner {
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
         } finally {
-            receiving.endBatch();
+            session.protocolSession()
+                    .shards()
+                    .all()
+                    .forEach(each -> each.receiving().endBatch());
             lock.unlock();
         }
     }
@@ -105,7 +106,8 @@ final class ServerSessionRunner {
 
     /** Whether a message is left, even if it cannot be delivered yet. */
     private boolean awaitNext() {
-        while (!loads.isEmpty() && !receiving.hasLoaded(loads.peek())) {
+        while (!loads.isEmpty()
+                && !loads.peek().session().receiving().hasLoaded(loads.peek().consumer())) {
             loads.poll();
         }
         return !loads.isEmpty() && !session.dispatcher().isEnding();
@@ -113,8 +115,11 @@ final class ServerSessionRunner {
 
     private void deliverNext() throws JMSException, InterruptedException {
         session.protocolSession().branches().checkBranchNotEnded();
-        ClientConsumer load = loads.peek();
-        InboundDelivery delivery = session.dispatcher().isPaused() ? null : receiving.nextLoaded(load);
+        ShardConsumer load = loads.peek();
+        InboundDelivery delivery = session.dispatcher().isPaused()
+                        || !session.protocolSession().branches().mayDeliver()
+                ? null
+                : load.session().receiving().nextLoaded(load.consumer());
         if (delivery == null) {
             lock.awaitArrival();
             return;
@@ -126,20 +131,20 @@ final class ServerSessionRunner {
     }
 
     /** Returns null if the message has expired or cannot be decoded. */
-    private EponaMessage decode(ClientConsumer load, InboundDelivery delivery) {
+    private EponaMessage decode(ShardConsumer load, InboundDelivery delivery) {
         try {
             EponaMessage message = session.decode(load, delivery);
             if (!EponaConsumer.isExpired(message)) {
                 return message;
             }
-            session.discard(load, delivery);
+            load.expire(delivery);
         } catch (JMSException e) {
             LOG.warn("message could not be delivered to a session's listener", e);
         }
         return null;
     }
 
-    private void call(ClientConsumer load, InboundDelivery delivery, EponaMessage message) {
+    private void call(ShardConsumer load, InboundDelivery delivery, EponaMessage message) {
         MessageListener called = listener;
         session.dispatcher().enterServerThread();
         boolean isConsumed = false;

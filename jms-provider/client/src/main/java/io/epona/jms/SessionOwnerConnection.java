@@ -1,15 +1,18 @@
 package io.epona.jms;
 
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
 import io.epona.jms.migration.ForeignSyntaxCheck;
+import io.epona.jms.shard.ShardedConnection;
 import jakarta.jms.JMSException;
 import java.util.List;
 
 /** The operations of a JMS connection that its sessions need. Any thread. */
 interface SessionOwnerConnection {
-    ResumableConnection link();
+    ShardedConnection link();
+
+    /** The JMS client id; empty for none. */
+    String clientId();
 
     ListenerThreadPool listenerThreads();
 

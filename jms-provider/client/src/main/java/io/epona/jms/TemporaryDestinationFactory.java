@@ -9,31 +9,32 @@ import io.epona.jms.link.TemporaryDestinationRegistry;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
+import java.util.function.Supplier;
 
 /** Creates and deletes the temporary queues and topics of a connection. Any thread. */
 final class TemporaryDestinationFactory implements TemporaryOwner {
-    private final TemporaryDestinationRegistry temporaryDestinations;
+    private final Supplier<TemporaryDestinationRegistry> temporaryDestinations;
 
-    TemporaryDestinationFactory(TemporaryDestinationRegistry temporaryDestinations) {
+    TemporaryDestinationFactory(Supplier<TemporaryDestinationRegistry> temporaryDestinations) {
         this.temporaryDestinations = temporaryDestinations;
     }
 
     EponaTemporaryQueue createQueue() throws JMSException {
-        return new EponaTemporaryQueue(temporaryDestinations.create(DestinationKind.QUEUE), this);
+        return new EponaTemporaryQueue(temporaryDestinations.get().create(DestinationKind.QUEUE), this);
     }
 
     EponaTemporaryTopic createTopic() throws JMSException {
-        return new EponaTemporaryTopic(temporaryDestinations.create(DestinationKind.TOPIC), this);
+        return new EponaTemporaryTopic(temporaryDestinations.get().create(DestinationKind.TOPIC), this);
     }
 
     @Override
     public void delete(EponaDestination temporary) throws JMSException {
-        temporaryDestinations.delete(kind(temporary), temporary.name());
+        temporaryDestinations.get().delete(kind(temporary), temporary.name());
     }
 
     @Override
     public boolean isAlive(EponaDestination temporary) {
-        return temporaryDestinations.contains(kind(temporary), temporary.name());
+        return temporaryDestinations.get().contains(kind(temporary), temporary.name());
     }
 
     /**
@@ -44,7 +45,7 @@ final class TemporaryDestinationFactory implements TemporaryOwner {
         return new TemporaryOwner() {
             @Override
             public void delete(EponaDestination temporary) throws JMSException {
-                if (!temporaryDestinations.isOwn(temporary.name())) {
+                if (!temporaryDestinations.get().isOwn(temporary.name())) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.INVALID_DESTINATION,
                             "temporary destination belongs to another connection: name=" + temporary.name());

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -246,5 +247,20 @@ public record EponaUri(
         }
         String nearest = UriOption.nearest(key);
         return new IllegalArgumentException("unknown option: option=" + key + " nearest=" + nearest);
+    }
+
+    /** This URI with the hosts of another. It never gives up TLS, and keeps its own TLS settings if it has any. */
+    public EponaUri withHostsOf(EponaUri other) {
+        return new EponaUri(other.hosts, null, texts, options, tls == null ? other.tls : tls);
+    }
+
+    /** The scheme and the hosts, without options; null for a broker in this JVM. */
+    public String address() {
+        return vmName != null
+                ? null
+                : hosts.stream()
+                        .map(host ->
+                                (host.name().contains(":") ? "[" + host.name() + "]" : host.name()) + ":" + host.port())
+                        .collect(Collectors.joining(",", tls == null ? TCP_SCHEME : TLS_SCHEME, ""));
     }
 }

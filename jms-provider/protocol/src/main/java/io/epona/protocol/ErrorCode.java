@@ -41,6 +41,10 @@ public enum ErrorCode {
     CLOSED_BY_ADMINISTRATOR(1017),
     /** A message failed its checksum on arrival. */
     DAMAGED_IN_TRANSIT(1018),
+    /** A broker is not the shard that the client's map names, or no longer accepts a message's key. */
+    WRONG_SHARD(1019),
+    /** An operation needs all shards, and one is unreachable. */
+    SHARD_UNAVAILABLE(1020),
 
     /** The name or kind of a destination is not acceptable. */
     INVALID_DESTINATION(2001),

@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 16;
+    public static final int VERSION = 17;
 
     /** The lowest one: that of the first release. */
     public static final int MIN_VERSION = 7;
@@ -52,6 +52,9 @@ public final class Protocol {
 
     /** The first version in which the broker keeps a connection whose client disconnects because of a timeout. */
     public static final int RESUMABLE_DISCONNECT_VERSION = 16;
+
+    /** The first version with shards. */
+    public static final int SHARD_VERSION = 17;
 
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;

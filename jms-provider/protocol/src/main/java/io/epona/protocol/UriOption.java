@@ -57,6 +57,13 @@ public enum UriOption {
     /** Longest time that a send waits for the broker to have room. */
     SEND_TIMEOUT_MS(
             "sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "how long a send blocks under backpressure; 0: forever"),
+    /** Whether the client uses all shards. */
+    SHARD_ROUTING(
+            "shardRouting",
+            1,
+            0,
+            1,
+            "0: use only the [shard](../operations/shards.md#clients-that-cannot-route) that the URI names"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",

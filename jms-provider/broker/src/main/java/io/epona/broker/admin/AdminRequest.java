@@ -46,9 +46,14 @@ public final class AdminRequest {
         return isCurrent() && connection.clientSocket() != null;
     }
 
-    /** Checks a permission in the validation phase. */
+    /** Checks a permission in the validation phase, and that the client would not act on one shard's part of a destination. */
     void require(Permission permission, PermissionScope scope) throws RequestRejectedException {
-        check(() -> authorizer().require(permission, scope));
+        check(() -> {
+            authorizer().require(permission, scope);
+            if (scope != PermissionScope.BROKER) {
+                authorizer().shards().checkRead(scope.name(), scope.kind() == PermissionScope.Kind.QUEUE);
+            }
+        });
     }
 
     /** Runs a step of the validation phase; see {@link RequestFailureGuard}. */
@@ -62,7 +67,7 @@ public final class AdminRequest {
     }
 
     /** Runs a task once everything appended so far is durable. */
-    void whenDurable(Runnable task) {
+    public void whenDurable(Runnable task) {
         responses.whenDurable(task);
     }
 

@@ -120,6 +120,8 @@ public final class DestinationAdminHandler {
         request.require(Permission.ADMINISTER, scope(kind, name));
         DestinationProperties properties = request.get(() -> changed(kind, name, changes));
         request.check(() -> requireTargets(request, name, changes));
+        ShardMapHandler.checkPartitionable(
+                destinations.shards().map(), name, kind == DestinationKind.QUEUE, properties);
         checkRoomForKeys(request, kind == DestinationKind.TOPIC, name, properties);
         checkRoomForIndex(kind == DestinationKind.TOPIC, name, properties);
         if (isToBeCreated) {

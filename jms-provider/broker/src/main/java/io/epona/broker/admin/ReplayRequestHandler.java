@@ -113,7 +113,8 @@ public final class ReplayRequestHandler {
     private MessageSelector validate(AdminRequest request, ReplayParameters parameters)
             throws RequestRejectedException {
         request.authorizer().require(Permission.ADMINISTER, parameters.source());
-        request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(parameters.target()));
+        request.require(Permission.ADMINISTER, PermissionScope.queue(parameters.target()));
+        request.authorizer().shards().checkRead(parameters.source().name(), isOfQueue(parameters));
         MessageSelector selector = SelectorTextParser.parse(parameters.selector());
         requireDestinations(parameters);
         return selector;

@@ -71,7 +71,7 @@ public final class ScheduleRequestHandler {
 
     private void validate(AdminRequest request, String name, DestinationKind kind, PermissionScope scope)
             throws RequestRejectedException {
-        request.authorizer().require(Permission.ADMINISTER, scope);
+        request.require(Permission.ADMINISTER, scope);
         request.authorizer().require(Permission.SEND, scope);
         DestinationNameValidator.check(name);
         if (kind == DestinationKind.NONE

@@ -2,14 +2,21 @@ package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.Topic;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 
-/** Purges and deletes single durable subscriptions, for a user who administers their topic. Event loop only. */
+/** Creates, purges and deletes single durable subscriptions, for a user who administers their topic. Event loop only. */
 public final class SubscriptionAdminHandler {
     private final DestinationRegistry destinations;
     private final SubscriptionCatchUpCoordinator catchUp;
@@ -25,6 +32,31 @@ public final class SubscriptionAdminHandler {
         this.catchUp = catchUp;
         this.bulkOperations = bulkOperations;
         this.deleter = deleter;
+    }
+
+    /** A durable subscription as a request describes it. */
+    public record Definition(SubscriptionKey key, String topic, String selector, boolean isShared, boolean isNoLocal) {}
+
+    /** Creates a subscription unless one has its key, so that a shard has it before it gets slots of its topic. */
+    public void create(AdminRequest request, Definition wanted) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        MessageSelector selector = request.get(() -> SelectorTextParser.parse(wanted.selector()));
+        if (TemporaryDestinations.isTemporary(wanted.topic())) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "a temporary topic has no durable subscriptions: topic=" + wanted.topic());
+        } else if (destinations.subscription(wanted.key()) == null) {
+            request.authorizer()
+                    .checkRoomFor(ObjectSizeEstimates.ofDestination(wanted.key().name())
+                            + ObjectSizeEstimates.ofSelector(wanted.selector()));
+            Topic topic = destinations.createTopic(wanted.topic());
+            MessageQueue queue = catchUp.create(
+                    wanted.key(),
+                    new SubscriptionDefinition(topic, selector, wanted.isShared(), wanted.isNoLocal()),
+                    null);
+            request.authorizer().auditSubscription("created", queue.fullName(), 0);
+        }
+        request.doneWhenDurable();
     }
 
     /** @param isAll whether the whole operation has neither a selector nor a limit */

@@ -7,12 +7,15 @@ import io.epona.broker.admin.DestinationAdminHandler;
 import io.epona.broker.admin.DestinationDeleter;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
+import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
 import io.epona.broker.admin.report.ReportRequestHandler;
+import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.admin.report.ShardReport;
 import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ClientSocketHandler;
@@ -58,6 +61,7 @@ import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
+import io.epona.broker.session.ShardConnections;
 import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
@@ -69,6 +73,7 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;
@@ -116,6 +121,9 @@ public final class BrokerCore {
     private final TemporaryDestinationHandler temporaryRequests;
     private final ConnectionAcceptor acceptor;
     private final ConnectionRegistry connections;
+    private final ShardConnections shardConnections;
+
+    private final CrossShardResolver resolver;
     private final Checkpointer checkpoints;
     private final ConsistencyCheck check;
     private final DamagedMessageQuarantine quarantine;
@@ -168,13 +176,14 @@ public final class BrokerCore {
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
         this.branches = branchAssociations();
         this.connections = connectionRegistry(throttle);
-        this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
+        this.shardConnections = new ShardConnections(connections, policies.shards(), frames);
 
+        this.resolver = resolver();
+        this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
         this.scheduler = scheduler();
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests(policies));
         List<JournaledState> recorded = journaledParts();
-
         this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
         this.quarantine = new DamagedMessageQuarantine(
                 state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
@@ -260,7 +269,7 @@ public final class BrokerCore {
                 new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
                 temporaryRequests,
                 responses,
-                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), loop, responses)),
+                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, loop, responses)),
                 adminRequests(policies, responses));
     }
 
@@ -281,6 +290,10 @@ public final class BrokerCore {
                 settings,
                 access,
                 clock);
+        ShardMapHandler shardMaps =
+                new ShardMapHandler(state.destinations(), state.effects().versions(), shardConnections, isDurable);
+        reports.with("shard", new ShardReport(state, shardMaps, shardConnections))
+                .with("shardBacklog", new ShardBacklogReport(state, shardConnections));
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(
@@ -292,7 +305,8 @@ public final class BrokerCore {
                 new ScheduleRequestHandler(state, scheduler),
                 reports.with("metricsHistory", new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(indexedJournal, isDurable, loop, clock));
+                new BackupRequestHandler(indexedJournal, isDurable, loop, clock),
+                shardMaps);
     }
 
     private TransactionStatusCheckSender transactionChecks() {
@@ -347,7 +361,19 @@ public final class BrokerCore {
                 deadLetters,
                 flow.throttle(),
                 deliveries.removal(),
-                deliveries.redelivery());
+                deliveries.redelivery(),
+                state.destinations().shards());
+    }
+
+    private CrossShardResolver resolver() {
+        return new CrossShardResolver(
+                state.branches(),
+                branchCompleter(),
+                state.destinations().shards(),
+                state.effects(),
+                loop,
+                message -> awaitingDurability.addTask(
+                        state.effects().lastPosition(), () -> shardConnections.relay(message)));
     }
 
     private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
@@ -462,6 +488,7 @@ public final class BrokerCore {
         catchUp.resume();
         scheduler.begin();
         transactionChecks().begin();
+        resolver.watch();
         state.destinations().temporaries().awaitOwners();
         loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned);
     }

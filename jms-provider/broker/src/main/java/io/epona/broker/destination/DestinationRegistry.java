@@ -4,6 +4,7 @@ import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -15,6 +16,7 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The registry of queues, topics and durable subscriptions: looks them up, creates and deletes them. Destinations are
@@ -81,6 +84,22 @@ public final class DestinationRegistry {
 
     public DestinationPolicyResolver policies() {
         return policies;
+    }
+
+    public ShardMembership shards() {
+        return policies.shards();
+    }
+
+    /** The queues, and the subscriptions of all kinds, except those of temporary destinations. */
+    public Stream<MessageQueue> queuesAndSubscriptions() {
+        return Stream.concat(
+                queues.values().stream(), topics.all().stream().flatMap(topic -> topic.ownSubscriptions().stream()));
+    }
+
+    /** Changes the shard map, which may end a hold on delivery. */
+    public void setShardMap(int shard, ShardMap map) {
+        shards().set(shard, map, effects);
+        queuesAndSubscriptions().filter(queue -> queue.consumerCount() > 0).forEach(onWork);
     }
 
     public QueueMemory queueMemory() {

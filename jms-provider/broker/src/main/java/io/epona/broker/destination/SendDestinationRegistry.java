@@ -3,6 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -37,6 +38,10 @@ public final class SendDestinationRegistry {
     /** The backlogs of the destinations that have limits or a last-value key. */
     public BacklogIndexRegistry backlogs() {
         return backlogs;
+    }
+
+    public ShardMembership shards() {
+        return policies.shards();
     }
 
     public MessageAges ages() {

@@ -229,6 +229,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
                 || type == ExpectedJournalStart.TYPE
                 || versions.apply(type, buffer, offset, position)
                 || history.apply(type, buffer, offset, position)
+                || destinations.shards().apply(type, buffer, offset, position)
                 || schedules.apply(type, buffer, offset, position)
                 || branches.apply(type, buffer, offset, position)
                 || largeTransactions.apply(type, buffer, offset, position, this::queue);

@@ -116,6 +116,7 @@ public record BrokerState(
     public List<JournaledState> journaledParts() {
         return List.of(
                 effects.versions(),
+                destinations.shards(),
                 destinations.records(),
                 duplicateDetector,
                 large,

@@ -147,7 +147,7 @@ public final class XaBranchRecovery {
                 xid, new XaBranchRecordEncoder.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
         producers.forEachLong(branch::addProducer);
         work.sent.restoreSender(senderOf(branch));
-        branch.prepare(number, preparedMs);
+        branch.prepare(number, preparedMs, effect.shards());
         store.outcomes().remove(xid);
         store.add(branch);
         store.recordedAt(branch, work.position, position);
@@ -166,7 +166,7 @@ public final class XaBranchRecovery {
             drop(branch.number());
             store.remove(branch);
         }
-        store.outcomes().put(xid, effect.outcome(), effect.completedMs(), position);
+        store.outcomes().put(xid, effect.outcome(), effect.completedMs(), effect.shards(), position);
     }
 
     private void forget(DirectBuffer buffer, int offset) {

@@ -29,6 +29,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     private final AccessControl access;
     private final HeapBudget heap;
+    private final ShardAccess shards;
     private final Supplier<String> address;
     private User user;
     private final Set<String> sendQueues = new HashSet<>();
@@ -38,11 +39,18 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     private final Set<String> auditedDenials = new HashSet<>();
 
     /** @param user null for an anonymous client */
-    ConnectionAuthorizer(AccessControl access, HeapBudget heap, User user, Supplier<String> address) {
+    ConnectionAuthorizer(
+            AccessControl access, HeapBudget heap, ShardAccess shards, User user, Supplier<String> address) {
+        this.shards = shards;
         this.access = access;
         this.heap = heap;
         this.address = address;
         this.user = user;
+    }
+
+    /** What the connection may use on this shard. */
+    public ShardAccess shards() {
+        return shards;
     }
 
     /** Returns null for an anonymous client. */
@@ -107,6 +115,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         DurableSubscription subscription =
                 destinations.requireSubscription(key, topic -> has(permission, PermissionScope.topic(topic.name())));
         require(permission, scopeOf(subscription.queue()));
+        shards.checkRead(subscription.topic().name(), false);
         return subscription;
     }
 
@@ -195,5 +204,19 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
         checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
+    }
+
+    /** Creates this shard's part of a destination for a consumer or browser. Its home shard checks whether it may be created. */
+    void createIfHomeElsewhere(DestinationRegistry destinations, String name, boolean isQueue)
+            throws RequestRejectedException {
+        if (shards.isHomeElsewhere(name, isQueue)
+                && (isQueue ? destinations.findQueue(name) : destinations.findTopic(name)) == null) {
+            checkRoomFor(ObjectSizeEstimates.ofDestination(name));
+            if (isQueue) {
+                destinations.createQueue(name);
+            } else {
+                destinations.createTopic(name);
+            }
+        }
     }
 }

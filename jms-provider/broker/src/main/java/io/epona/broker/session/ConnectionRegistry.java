@@ -152,7 +152,7 @@ public final class ConnectionRegistry implements JournaledState {
                 clock.time(),
                 new SendingConnectionIdentity(id, clientId),
                 socket,
-                new ConnectionAuthorizer(access, heap, user, socket::address),
+                new ConnectionAuthorizer(access, heap, new ShardAccess(destinations.policies()), user, socket::address),
                 new ConsumedQueueRecorder(id, effects, destinations),
                 totals,
                 sessionFactory);
@@ -189,7 +189,7 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /** Reports the reason to the client and closes its socket; does nothing while the connection is detached. */
-    private void disconnect(BrokerConnection connection, ErrorCode code, String reason) {
+    void disconnect(BrokerConnection connection, ErrorCode code, String reason) {
         connection.write(clientSocket -> {
             frames.disconnect(clientSocket, code, reason);
             clientSocket.close();

@@ -283,6 +283,7 @@ public final class ConsumerRequestHandler {
                     ? PermissionScope.topic(request.destination())
                     : PermissionScope.queue(request.destination());
             connection.authorizer().require(Permission.RECEIVE, scope);
+            connection.authorizer().shards().checkRead(request.destination(), !kind.isTopic());
         }
         return selector;
     }
@@ -291,6 +292,9 @@ public final class ConsumerRequestHandler {
             throws RequestRejectedException {
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         ConsumerKind kind = request.kind();
+        if (!request.destination().isEmpty()) {
+            connection.authorizer().createIfHomeElsewhere(destinations, request.destination(), !kind.isTopic());
+        }
         if (!kind.isTopic()) {
             requireNow(request);
             MessageQueue queue = destinations.queue(request.destination(), connection.authorizer());
@@ -408,6 +412,7 @@ public final class ConsumerRequestHandler {
                 .require(
                         Permission.RECEIVE,
                         PermissionScope.topic(subscription.definition().topic().name()));
+        connection.authorizer().shards().checkRead(subscription.topic().name(), false);
     }
 
     /** An in-flight message could not be settled once its subscription is deleted. */

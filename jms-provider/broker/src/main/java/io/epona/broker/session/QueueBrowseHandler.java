@@ -88,6 +88,7 @@ public final class QueueBrowseHandler {
         if (request.subscription() == null) {
             destinations.temporaries().checkOwner(connection.sender(), request.queue(), true);
             connection.authorizer().require(Permission.BROWSE, PermissionScope.queue(request.queue()));
+            connection.authorizer().shards().checkRead(request.queue(), true);
         }
         return selector;
     }
@@ -95,6 +96,9 @@ public final class QueueBrowseHandler {
     /** Reading a subscription's messages takes the permission that all other reading from a topic does. */
     private MessageQueue source(BrokerConnection connection, BrowseRequest request) throws RequestRejectedException {
         ConnectionAuthorizer authorizer = connection.authorizer();
+        if (request.subscription() == null) {
+            authorizer.createIfHomeElsewhere(destinations, request.queue(), true);
+        }
         return request.subscription() == null
                 ? destinations.queue(request.queue(), authorizer)
                 : authorizer

@@ -141,6 +141,7 @@ public final class SendPipeline {
                     || !message.isIntact()
                     || !hasValidCompression(message)
                     || !router.isFor(lastDestination, message)
+                    || !authorizer.shards().accepts(message, confirmer.producerId())
                     || level != null && router.levelOf(message) != level) {
                 return false;
             }
@@ -201,7 +202,11 @@ public final class SendPipeline {
             if (isDiskFull && (mode != SendMode.UNCONFIRMED || memory.isFull())) {
                 throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
-            // 1. Authorize.
+            // 1. Authorize. Nobody would learn that an unconfirmed send was for another shard, and consumers find it
+            // here too.
+            if (mode != SendMode.UNCONFIRMED) {
+                authorizer.shards().checkSend(first, confirmer.producerId());
+            }
             SendDestination destination = router.route(first, lastDestination, authorizer);
             lastDestination = destination;
             // 2. Admit: check the disk and the heap, then the destination's own limits.
@@ -319,6 +324,11 @@ public final class SendPipeline {
                 transaction.addRejected(e.code(), e.getMessage());
             }
         });
+    }
+
+    /** Makes the client wait for the outcome of its next send to each destination. */
+    void requireConfirmations() {
+        confirmer.requireConfirmations();
     }
 
     /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */

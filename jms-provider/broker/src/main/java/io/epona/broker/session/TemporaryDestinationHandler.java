@@ -31,6 +31,7 @@ public final class TemporaryDestinationHandler {
                     "too many temporary destinations: limit=" + CoreSettings.MAX_PER_CONNECTION);
         }
         DestinationNameValidator.check(name);
+        connection.authorizer().shards().checkRead(name, isQueue);
         if (all().find(name, isQueue) == null) {
             connection.admit(ObjectSizeEstimates.ofDestination(name));
         }

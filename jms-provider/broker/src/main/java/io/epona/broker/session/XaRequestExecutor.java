@@ -5,6 +5,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.BranchListingRow;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;
@@ -15,6 +16,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
+import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchVerb;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,7 @@ public final class XaRequestExecutor {
 
     private final XaBranchAssociations branches;
     private final XaBranchCompleter completion;
+    private final CrossShardResolver resolver;
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
     private final BrokerFrameEncoder frames;
@@ -44,8 +47,10 @@ public final class XaRequestExecutor {
     public XaRequestExecutor(
             XaBranchAssociations branches,
             XaBranchCompleter completion,
+            CrossShardResolver resolver,
             BrokerEventLoop loop,
             ResponseSender responses) {
+        this.resolver = resolver;
         this.branches = branches;
         this.completion = completion;
         this.loop = loop;
@@ -80,12 +85,13 @@ public final class XaRequestExecutor {
             long request,
             BranchVerb verb,
             BranchXid xid,
-            long parts) {
-        complete(connection, session, new Completion(request, verb, xid, parts, loop.nanoTime()));
+            long parts,
+            int shards) {
+        complete(connection, session, new Completion(request, verb, xid, parts, shards, loop.nanoTime()));
     }
 
     /** A completion request and its arrival time. */
-    private record Completion(long request, BranchVerb verb, BranchXid xid, long parts, long sinceNs) {}
+    private record Completion(long request, BranchVerb verb, BranchXid xid, long parts, int shards, long sinceNs) {}
 
     /** Retries for a limited time if the branch has sent to a full or paused destination. */
     private void complete(BrokerConnection connection, BrokerSession session, Completion requested) {
@@ -101,21 +107,25 @@ public final class XaRequestExecutor {
             });
             return;
         }
-        XaBranchResult answer = complete(connection, verb, xid, requested.parts());
+        XaBranchResult answer = complete(connection, verb, xid, requested.parts(), requested.shards());
+        if (requested.shards() != 0) {
+            resolver.watch();
+        }
         if (isHeuristic(verb)) {
             connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
         }
         session.afterDurable(socket -> frames.branchAnswered(socket, requested.request(), session.number(), answer));
     }
 
-    private XaBranchResult complete(BrokerConnection connection, BranchVerb verb, BranchXid xid, long parts) {
+    private XaBranchResult complete(
+            BrokerConnection connection, BranchVerb verb, BranchXid xid, long parts, int shards) {
         try {
             if (isHeuristic(verb)) {
                 connection.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
             } else if (TransactionStatusCheckProtocol.isChecked(xid.getFormatId())) {
                 requireGroupMember(connection.authorizer(), verb, xid);
             }
-            return completion.complete(verb, xid, parts);
+            return completion.complete(verb, xid, parts, shards);
         } catch (RequestRejectedException e) {
             return XaBranchResult.protocol(e.code().label() + " " + e.getMessage());
         }
@@ -134,6 +144,14 @@ public final class XaRequestExecutor {
             if (!authorizer.has(Permission.SEND, queue)) {
                 authorizer.require(Permission.RECEIVE, queue);
             }
+        }
+    }
+
+    /** Handles a message that a client has relayed from another shard, and responds through the same client. */
+    public void resolve(BrokerConnection connection, BranchResolution message) {
+        BranchResolution response = resolver.onMessage(message);
+        if (response != null) {
+            responses.whenDurable(connection, socket -> frames.resolveBranch(socket, response));
         }
     }
 
@@ -157,7 +175,8 @@ public final class XaRequestExecutor {
     private List<BranchListingRow> listed(boolean isAll) {
         List<BranchListingRow> listed = new ArrayList<>();
         for (XaBranch branch : branches.store().all()) {
-            if (isAll || branch.is(XaBranch.XaBranchState.PREPARED)) {
+            // A transaction manager would roll back a cross-shard transaction, which is not in its log.
+            if (isAll || branch.is(XaBranch.XaBranchState.PREPARED) && branch.shards() == 0) {
                 listed.add(new BranchListingRow(branch.xid(), stateOf(branch), branch, 0));
             }
         }

@@ -52,6 +52,8 @@ public final class TransactionSendBuffer {
 
     private int sendCount;
 
+    private long sendingAfter = Long.MAX_VALUE;
+
     /** The lowest number that the published sends may have. */
     private long firstNumber;
 
@@ -74,7 +76,13 @@ public final class TransactionSendBuffer {
         this.memoryLimit = settings.limits().transactionMemory(canSpill);
     }
 
+    /** The number of the broker's last message at the time of the first send; the highest long if there was none. */
+    public long sendingAfter() {
+        return sendingAfter;
+    }
+
     public void add(SendDestination destination, StoredMessage message) {
+        sendingAfter = Math.min(sendingAfter, router.lastNumber());
         sendCount++;
         length += message.length();
         fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount(destination, message) - 1);
@@ -269,6 +277,7 @@ public final class TransactionSendBuffer {
     /** Transfers the sends to an XA branch. */
     public void moveTo(XaBranchWork work, SendingConnectionIdentity sender) {
         work.addFanOut(fanOutBytes);
+        work.addSendingAfter(sendingAfter);
         for (int i = 0; i < slots.size(); i++) {
             work.addSent(slots.getLong(i), new XaBranchWork.XaBranchSend(targets.get(i), sender));
         }
@@ -286,6 +295,7 @@ public final class TransactionSendBuffer {
         length = 0;
         fanOutBytes = 0;
         sendCount = 0;
+        sendingAfter = Long.MAX_VALUE;
         failure = null;
         failureText = "";
     }

@@ -39,6 +39,7 @@ public final class XaBranchWork {
     private final Map<MessageQueue, XaLockedMessages> consumed = new LinkedHashMap<>();
     private long memoryLength;
     private long fanOutBytes;
+    private long sendingAfter = Long.MAX_VALUE;
     /** Whether a consumed message belongs to a group. */
     private boolean hasGroups;
 
@@ -79,6 +80,15 @@ public final class XaBranchWork {
     /** See {@link TransactionSendBuffer#chargeFanOut}. */
     void addFanOut(long bytes) {
         fanOutBytes += bytes;
+    }
+
+    void addSendingAfter(long messageNumber) {
+        sendingAfter = Math.min(sendingAfter, messageNumber);
+    }
+
+    /** See {@link TransactionSendBuffer#sendingAfter}; 0 for recovered sends. */
+    public long sendingAfter() {
+        return sendingAfter == Long.MAX_VALUE && sentCount() > 0 ? 0 : sendingAfter;
     }
 
     public long fanOutBytes() {
@@ -206,6 +216,7 @@ public final class XaBranchWork {
         consumed.clear();
         memoryLength = 0;
         fanOutBytes = 0;
+        sendingAfter = Long.MAX_VALUE;
     }
 
     /** Requeues the consumed messages and discards the sends. */

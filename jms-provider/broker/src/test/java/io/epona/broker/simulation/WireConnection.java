@@ -120,6 +120,7 @@ final class WireConnection {
                 .connectionIdHigh(id)
                 .connectionIdLow(id)
                 .heartbeatMs(HEARTBEAT_MS)
+                .routes((short) 0)
                 .clientId(clientId)
                 .product("simulation")
                 .limit());

@@ -339,6 +339,7 @@ final class WireSession {
                 .request(request)
                 .session(number())
                 .verb(verb)
+                .shards(0)
                 .parts(1)
                 .formatId(formatId(branch))
                 .globalId(branch)

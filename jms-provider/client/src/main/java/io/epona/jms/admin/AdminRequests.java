@@ -9,18 +9,19 @@ import io.epona.jms.link.AdminRequestSender.ListingRow;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.AdminRequestSender.ReportPage;
 import io.epona.jms.link.AdminRequestSender.RequestEncoding;
-import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.ClientSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.Beginning;
 import io.epona.protocol.wire.CloseConnectionEncoder;
 import io.epona.protocol.wire.CreateDestinationEncoder;
 import io.epona.protocol.wire.CreateScheduleEncoder;
+import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.DeleteDestinationEncoder;
 import io.epona.protocol.wire.DeleteScheduleEncoder;
 import io.epona.protocol.wire.DeleteSubscriptionEncoder;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.InspectEncoder;
 import io.epona.protocol.wire.ListDestinationsEncoder;
 import io.epona.protocol.wire.ListSubscriptionsEncoder;
 import io.epona.protocol.wire.MoveMessagesEncoder;
@@ -31,6 +32,7 @@ import io.epona.protocol.wire.ReplayMessagesEncoder;
 import io.epona.protocol.wire.RescheduleMessagesEncoder;
 import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import io.epona.protocol.wire.SetPropertiesEncoder;
+import io.epona.protocol.wire.SetShardMapEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
 import jakarta.jms.JMSException;
 import java.nio.charset.StandardCharsets;
@@ -51,20 +53,28 @@ final class AdminRequests {
     private static final int PAGE_ROWS = 500;
     private static final int STEP_MESSAGES = 1_000;
 
-    private final ResumableConnection resumableConnection;
+    private final ClientSession session;
     private final AdminRequestSender sender;
 
-    AdminRequests(ResumableConnection resumableConnection, AdminRequestSender sender) {
-        this.resumableConnection = resumableConnection;
-        this.sender = sender;
+    AdminRequests(ClientSession session) {
+        this.session = session;
+        this.sender = session.administration();
+    }
+
+    int shard() {
+        return session.shard();
+    }
+
+    ClientSession session() {
+        return session;
     }
 
     void requireVersion(int version) throws JMSException {
-        if (resumableConnection.protocolVersion() < version) {
+        if (session.protocolVersion() < version) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for this operation: protocolVersion=" + resumableConnection.protocolVersion()
-                            + " wanted=" + version);
+                    "broker is too old for this operation: protocolVersion=" + session.protocolVersion() + " wanted="
+                            + version);
         }
     }
 
@@ -125,17 +135,7 @@ final class AdminRequests {
         ReportPage page = null;
         while (page == null || !page.isComplete()) {
             long after = page == null ? 0 : page.next();
-            page = (ReportPage) sender.call(
-                    "report name=" + report,
-                    List.of(report, about),
-                    (request, buffer, offset, header) -> new InspectEncoder()
-                            .wrapAndApplyHeader(buffer, offset, header)
-                            .request(request)
-                            .maxRows(PAGE_ROWS)
-                            .after(after)
-                            .report(report)
-                            .about(about)
-                            .encodedLength());
+            page = sender.page(report, about, after, PAGE_ROWS);
             page.rows().forEach(consumer);
         }
     }
@@ -153,11 +153,10 @@ final class AdminRequests {
     }
 
     void reload() throws JMSException {
-        if (resumableConnection.protocolVersion() < Protocol.RELOAD_VERSION) {
+        if (session.protocolVersion() < Protocol.RELOAD_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to reload, restart it instead: protocolVersion="
-                            + resumableConnection.protocolVersion());
+                    "broker is too old to reload, restart it instead: protocolVersion=" + session.protocolVersion());
         }
         sender.call(
                 "reload",
@@ -410,12 +409,7 @@ final class AdminRequests {
 
     void createSchedule(Schedule schedule) throws JMSException {
         requireVersion(Protocol.START_POSITION_VERSION);
-        EponaDestination destination;
-        try {
-            destination = EponaDestination.parse(schedule.destination());
-        } catch (IllegalArgumentException e) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
-        }
+        EponaDestination destination = destinationOf(schedule);
         Map<String, String> properties = schedule.properties();
         String zone = schedule.zone().getId();
         byte[] body = schedule.body().getBytes(StandardCharsets.UTF_8);
@@ -435,6 +429,14 @@ final class AdminRequests {
         });
     }
 
+    static EponaDestination destinationOf(Schedule schedule) throws JMSException {
+        try {
+            return EponaDestination.parse(schedule.destination());
+        } catch (IllegalArgumentException e) {
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
+        }
+    }
+
     void deleteSchedule(String name) throws JMSException {
         requireVersion(Protocol.START_POSITION_VERSION);
         sender.call(
@@ -445,5 +447,41 @@ final class AdminRequests {
                         .request(request)
                         .name(name)
                         .encodedLength());
+    }
+
+    void setShardMap(int shard, ShardMap map) throws JMSException {
+        String text = map.toString();
+        sender.call(
+                "set shard map shard=" + shard,
+                List.of(text),
+                (request, buffer, offset, header) -> new SetShardMapEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .shard((short) shard)
+                        .text(text)
+                        .encodedLength());
+    }
+
+    void createSubscription(DurableSubscriptionInfo definition) throws JMSException {
+        sender.call(
+                "create subscription=" + definition.name(),
+                List.of(definition.clientId(), definition.name(), definition.topic(), definition.selector()),
+                (request, buffer, offset, header) -> new CreateSubscriptionEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .shared(flag(definition.isShared()))
+                        .noLocal(flag(definition.isNoLocal()))
+                        .clientId(definition.clientId())
+                        .subscription(definition.name())
+                        .topic(definition.topic())
+                        .selector(definition.selector())
+                        .encodedLength());
+    }
+
+    /** All rows of a report. */
+    List<Map<String, Object>> rows(String report, String about) throws JMSException {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        report(report, about, rows::add);
+        return rows;
     }
 }

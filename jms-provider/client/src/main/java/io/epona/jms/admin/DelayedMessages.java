@@ -12,11 +12,13 @@ import java.util.function.LongConsumer;
 public final class DelayedMessages {
     private static final long CANCELLED = -1;
 
-    private final AdminRequests requests;
+    private final ShardFanOut shards;
+    private final MergedListings listings;
     private final String queue;
 
-    DelayedMessages(AdminRequests requests, String queue) {
-        this.requests = requests;
+    DelayedMessages(ShardFanOut shards, MergedListings listings, String queue) {
+        this.shards = shards;
+        this.listings = listings;
         this.queue = queue;
     }
 
@@ -25,7 +27,7 @@ public final class DelayedMessages {
      * other columns that the manual lists.
      */
     public void forEach(Consumer<Map<String, Object>> consumer) throws JMSException {
-        requests.report("delayedMessages", "queue://" + queue, consumer);
+        listings.report("delayedMessages", "queue://" + queue, consumer);
     }
 
     /**
@@ -38,11 +40,20 @@ public final class DelayedMessages {
      */
     public MessagesHandled reschedule(String selector, Instant due, long limit, LongConsumer progress)
             throws JMSException {
-        return requests.reschedule(queue, selector, due == null ? 0 : Math.max(1, due.toEpochMilli()), limit, progress);
+        return reschedule(selector, due == null ? 0 : Math.max(1, due.toEpochMilli()), limit, progress);
     }
 
     /** Removes delayed messages; the parameters are those of {@link #reschedule}. */
     public MessagesHandled cancel(String selector, long limit, LongConsumer progress) throws JMSException {
-        return requests.reschedule(queue, selector, CANCELLED, limit, progress);
+        return reschedule(selector, CANCELLED, limit, progress);
+    }
+
+    private MessagesHandled reschedule(String selector, long dueMs, long limit, LongConsumer progress)
+            throws JMSException {
+        return ShardFanOut.bulk(
+                shards.all(),
+                limit,
+                progress,
+                (shard, left, done) -> shard.reschedule(queue, selector, dueMs, left, done));
     }
 }

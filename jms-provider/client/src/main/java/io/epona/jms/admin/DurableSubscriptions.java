@@ -1,17 +1,21 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.link.ClientSession;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.BrowserEnumeration;
-import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.shard.ShardedBrowser;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.text.Beginning;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -22,12 +26,12 @@ import java.util.function.LongConsumer;
  * these throws with code {@code EPONA-3002} if there is no such subscription.
  */
 public final class DurableSubscriptions {
-    private final AdminRequests requests;
-    private final ClientSession session;
+    private final ShardFanOut shards;
+    private final MergedListings listings;
 
-    DurableSubscriptions(AdminRequests requests, ClientSession session) {
-        this.requests = requests;
-        this.session = session;
+    DurableSubscriptions(ShardFanOut shards, MergedListings listings) {
+        this.shards = shards;
+        this.listings = listings;
     }
 
     /**
@@ -37,7 +41,7 @@ public final class DurableSubscriptions {
      * @throws jakarta.jms.InvalidDestinationException if there is no such topic
      */
     public void forEach(String topic, Consumer<DurableSubscriptionInfo> consumer) throws JMSException {
-        requests.report("subscriptions", topic.isEmpty() ? "" : "topic://" + topic, row -> consumer.accept(info(row)));
+        listings.report("subscriptions", topic.isEmpty() ? "" : "topic://" + topic, row -> consumer.accept(info(row)));
     }
 
     /** Returns the subscriptions of {@link #forEach}. */
@@ -50,11 +54,11 @@ public final class DurableSubscriptions {
     /** Returns one subscription, or null if there is none. The permission to receive from its topic is enough. */
     public DurableSubscriptionInfo find(String clientId, String name) throws JMSException {
         List<DurableSubscriptionInfo> found = new ArrayList<>();
-        requests.report("subscription", clientId + '\n' + name, row -> found.add(info(row)));
+        listings.report("subscription", clientId + '\n' + name, row -> found.add(info(row)));
         return found.isEmpty() ? null : found.get(0);
     }
 
-    private static DurableSubscriptionInfo info(Map<String, Object> row) {
+    static DurableSubscriptionInfo info(Map<String, Object> row) {
         return new DurableSubscriptionInfo(
                 (String) row.get("topic"),
                 (String) row.get("clientId"),
@@ -81,11 +85,15 @@ public final class DurableSubscriptions {
      *     that fails
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
-        requests.requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
-        BrowserSnapshot snapshot = session.browsing().subscriptionSnapshot(clientId, name, selector);
+        shards.entry().requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
+        ShardedBrowser browser = new ShardedBrowser();
+        ShardFanOut.wherePresent(shards.readable(), shard -> {
+            browser.add(shard.session(), shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
+            return shard;
+        });
         JmsMessageDecoder decoder = new JmsMessageDecoder();
         return new BrowserEnumeration(() -> {
-            InboundDelivery delivery = session.browsing().next(snapshot);
+            InboundDelivery delivery = browser.next();
             if (delivery == null) {
                 return null;
             }
@@ -107,7 +115,11 @@ public final class DurableSubscriptions {
      */
     public MessagesHandled purge(String clientId, String name, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        return requests.purgeSubscription(clientId, name, selector, limit, progress);
+        return ShardFanOut.bulk(
+                shards.all(),
+                limit,
+                progress,
+                (shard, left, done) -> shard.purgeSubscription(clientId, name, selector, left, done));
     }
 
     /**
@@ -119,6 +131,38 @@ public final class DurableSubscriptions {
      *     it has messages and is not forced
      */
     public long delete(String clientId, String name, boolean isForced) throws JMSException {
-        return requests.deleteSubscription(clientId, name, isForced);
+        // One shard would delete its part before another rejects that.
+        DurableSubscriptionInfo info = shards.isSingle() ? null : find(clientId, name);
+        if (info != null
+                && (info.consumers() + info.backlog().inFlight() > 0
+                        || !isForced && info.backlog().messages() > 0)) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.SUBSCRIPTION_IN_USE,
+                    "subscription has consumers or messages: subscription=" + name + " consumers=" + info.consumers()
+                            + " messages=" + info.backlog().messages());
+        }
+        return shards.sum(shard -> shard.deleteSubscription(clientId, name, isForced));
+    }
+
+    /** Moves a subscription to a position, on the shards where the topic has slots. */
+    void seek(String clientId, String name, String point) throws JMSException {
+        Optional<String> topic = shards.isSingle()
+                ? Optional.empty()
+                : list("").stream()
+                        .filter(info -> info.name().equals(name)
+                                && (clientId.isEmpty() || info.clientId().equals(clientId)))
+                        .map(DurableSubscriptionInfo::topic)
+                        .findFirst();
+        if (topic.isEmpty()) {
+            shards.entry().seek(clientId, name, point);
+        } else if (Beginning.parse(point).messageId() != null) {
+            shards.whole(topic.get(), false, "seek to a message id").seek(clientId, name, point);
+        } else {
+            for (AdminRequests shard : shards.all()) {
+                if (ShardSets.contains(shards.shardsOf(topic.get(), false), shard.shard())) {
+                    shard.seek(clientId, name, point);
+                }
+            }
+        }
     }
 }

@@ -1,13 +1,17 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.BrokerUriAndCredentials;
-import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -23,6 +27,9 @@ import java.util.function.LongConsumer;
  * broker requires authentication, the user needs the role {@code admin} or administrative permissions. A change is
  * durable when its method returns.
  *
+ * <p>With shards, it acts on all of them and adds up their figures. It fails with code {@code EPONA-1020} while one is unreachable, unless
+ * {@linkplain #allowPartialResults partial results} are allowed.
+ *
  * <p>Thread-safe. Methods block until the broker responds, through a reconnect too. If a response is lost with a
  * connection, some processed messages may not be counted, and a limit may be exceeded by up to a thousand.
  */
@@ -30,14 +37,16 @@ public final class EponaAdmin implements AutoCloseable {
     /** The limit that selects all matching messages. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    private final ResumableConnection resumableConnection;
-    private final ClientSession session;
-    private final AdminRequests requests;
+    private final ShardedConnection connection;
+    private final ShardedSession session;
+    private final ShardFanOut shards;
+    private final MergedListings listings;
 
-    private EponaAdmin(ResumableConnection resumableConnection, ClientSession session) {
-        this.resumableConnection = resumableConnection;
+    private EponaAdmin(ShardedConnection connection, ShardedSession session) {
+        this.connection = connection;
         this.session = session;
-        this.requests = new AdminRequests(resumableConnection, session.administration());
+        this.shards = new ShardFanOut(connection, session);
+        this.listings = new MergedListings(shards);
     }
 
     /** Connects anonymously. */
@@ -53,19 +62,21 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
-        ResumableConnection resumableConnection = ResumableConnection.connect(
-                new BrokerUriAndCredentials(parse(uri), Credentials.of(userName, password)), failure -> {
-                    // The next call reports the failure.
-                });
+        return connect(
+                new BrokerUriAndCredentials(parse(uri), Credentials.of(userName, password)),
+                SharedClientResources.SHARED);
+    }
+
+    static EponaAdmin connect(BrokerUriAndCredentials target, SharedClientResources resources) throws JMSException {
+        ShardedConnection connection = ShardedConnection.open(target, resources);
         boolean isOpen = false;
         try {
-            resumableConnection.handshake("");
-            EponaAdmin admin = new EponaAdmin(resumableConnection, resumableConnection.openSession(false));
+            EponaAdmin admin = new EponaAdmin(connection, connection.openSession(false));
             isOpen = true;
             return admin;
         } finally {
             if (!isOpen) {
-                resumableConnection.close();
+                connection.close();
             }
         }
     }
@@ -78,13 +89,27 @@ public final class EponaAdmin implements AutoCloseable {
         }
     }
 
+    /** Gives access to the shards, to add and drain them and to move destinations between them. */
+    public Shards shards() {
+        return new Shards(connection, session, shards);
+    }
+
+    /**
+     * Lets listings and reports leave out unreachable shards. Changes still need all.
+     *
+     * @param listener receives the numbers of the shards that are left out, before each such result
+     */
+    public void allowPartialResults(Consumer<List<Integer>> listener) {
+        shards.allowPartialResults(listener);
+    }
+
     /**
      * Passes each queue and then each topic to the consumer, in name order. They are fetched page by page.
      *
      * @param pattern a name pattern, with {@code *} for one word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
-        requests.listDestinations(DestinationKind.NONE, pattern, row -> consumer.accept(info(row)));
+        listings.destinations(DestinationKind.NONE, pattern, row -> consumer.accept(info(row)));
     }
 
     /** Returns all queues and topics that match a pattern, in the order of {@link #forEachDestination}. */
@@ -104,7 +129,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5001} if there is no such report
      */
     public void forEachRow(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
-        requests.report(report, about, consumer);
+        listings.report(report, about, consumer);
     }
 
     /**
@@ -115,7 +140,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5002} if there is no such connection
      */
     public void closeConnection(String connection) throws JMSException {
-        requests.closeConnection(connection);
+        shards.onOwner(ErrorCode.CLOSED, shard -> shard.closeConnection(connection));
     }
 
     /** The queue of this name, null if there is none. */
@@ -131,7 +156,7 @@ public final class EponaAdmin implements AutoCloseable {
     /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        requests.listDestinations(kind, name, row -> {
+        listings.destinations(kind, name, row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }
@@ -160,7 +185,7 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public List<SubscriptionInfo> subscriptions(String topic) throws JMSException {
         List<SubscriptionInfo> infos = new ArrayList<>();
-        requests.listSubscriptions(
+        listings.subscriptions(
                 topic,
                 row -> infos.add(new SubscriptionInfo(
                         row.clientId(),
@@ -174,7 +199,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     /** Gives access to the durable subscriptions of all topics, to list, browse, purge or delete them. */
     public DurableSubscriptions durableSubscriptions() {
-        return new DurableSubscriptions(requests, session);
+        return new DurableSubscriptions(shards, listings);
     }
 
     /**
@@ -184,7 +209,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if a file is invalid; then nothing changes
      */
     public void reload() throws JMSException {
-        requests.reload();
+        shards.change(AdminRequests::reload);
     }
 
     /**
@@ -196,17 +221,17 @@ public final class EponaAdmin implements AutoCloseable {
      *     clustered
      */
     public void stepDown(long term) throws JMSException {
-        requests.stepDown(term);
+        shards.entry().stepDown(term);
     }
 
     /** Creates a queue, unless it exists. */
     public void createQueue(String name) throws JMSException {
-        requests.create(DestinationKind.QUEUE, name);
+        shards.change(shard -> shard.create(DestinationKind.QUEUE, name));
     }
 
     /** Creates a topic, unless it exists. */
     public void createTopic(String name) throws JMSException {
-        requests.create(DestinationKind.TOPIC, name);
+        shards.change(shard -> shard.create(DestinationKind.TOPIC, name));
     }
 
     /**
@@ -220,13 +245,26 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public void setQueueProperties(String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        requests.setProperties(DestinationKind.QUEUE, name, isToBeCreated, changes);
+        setProperties(DestinationKind.QUEUE, name, isToBeCreated, changes);
     }
 
     /** Like {@link #setQueueProperties}, for a topic. Its subscriptions inherit the properties. */
     public void setTopicProperties(String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        requests.setProperties(DestinationKind.TOPIC, name, isToBeCreated, changes);
+        setProperties(DestinationKind.TOPIC, name, isToBeCreated, changes);
+    }
+
+    private void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
+            throws JMSException {
+        List<AdminRequests> remaining = new ArrayList<>(shards.all());
+        remaining.removeAll(ShardFanOut.wherePresent(remaining, shard -> {
+            shard.setProperties(kind, name, isToBeCreated, changes);
+            return shard;
+        }));
+        // It exists on another shard, and its messages may come here later.
+        for (AdminRequests shard : remaining) {
+            shard.setProperties(kind, name, true, changes);
+        }
     }
 
     /**
@@ -273,9 +311,15 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public long deleteQueue(String name, boolean isForced) throws JMSException {
         // Purge in batches first, so that a long queue does not stall the broker.
-        long purged =
-                isForced ? requests.purge(name, "", true, NO_LIMIT, count -> {}).count() : 0;
-        return purged + requests.delete(DestinationKind.QUEUE, name, isForced);
+        long purged = isForced
+                ? ShardFanOut.bulk(
+                                shards.all(),
+                                NO_LIMIT,
+                                count -> {},
+                                (shard, limit, progress) -> shard.purge(name, "", true, limit, progress))
+                        .count()
+                : 0;
+        return purged + delete(DestinationKind.QUEUE, name, isForced);
     }
 
     /**
@@ -287,7 +331,19 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-2007} if it does not exist, {@code EPONA-2005} if it is in use
      */
     public long deleteTopic(String name, boolean isForced) throws JMSException {
-        return requests.delete(DestinationKind.TOPIC, name, isForced);
+        return delete(DestinationKind.TOPIC, name, isForced);
+    }
+
+    private long delete(DestinationKind kind, String name, boolean isForced) throws JMSException {
+        // One shard would delete its part before another rejects that.
+        DestinationInfo info = isForced || shards.isSingle() ? null : find(kind, name);
+        if (info != null && info.messages() + info.consumers() + info.subscriptions() > 0) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.DESTINATION_IN_USE,
+                    "destination is in use, force the deletion: name=" + name + " messages=" + info.messages()
+                            + " consumers=" + info.consumers() + " subscriptions=" + info.subscriptions());
+        }
+        return shards.sum(shard -> shard.delete(kind, name, isForced));
     }
 
     /**
@@ -300,7 +356,8 @@ public final class EponaAdmin implements AutoCloseable {
      * @return the number removed, and the number skipped because they are in flight
      */
     public MessagesHandled purge(String queue, String selector, long limit, LongConsumer progress) throws JMSException {
-        return requests.purge(queue, selector, false, limit, progress);
+        return ShardFanOut.bulk(
+                shards.all(), limit, progress, (shard, left, done) -> shard.purge(queue, selector, false, left, done));
     }
 
     /**
@@ -315,7 +372,34 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        return requests.move(queue, target, selector, limit, progress);
+        List<AdminRequests> all = shards.all();
+        if (all.size() > 1) {
+            checkMove(all, queue, target);
+        }
+        return ShardFanOut.bulk(
+                all, limit, progress, (shard, left, done) -> shard.move(queue, target, selector, left, done));
+    }
+
+    /** Messages stay on their shard, so the target must belong on each one that has any. */
+    private void checkMove(List<AdminRequests> all, String queue, String target) throws JMSException {
+        List<Map<String, Object>> targets = new ArrayList<>();
+        listings.report("destinations", "queue://" + target, targets::add);
+        boolean isEverywhere =
+                targets.stream().anyMatch(row -> row.get("deadLetterQueue").equals(true));
+        for (AdminRequests shard : all) {
+            List<AdminRequestSender.ListingRow> rows = new ArrayList<>();
+            shard.listDestinations(DestinationKind.QUEUE, queue, rows::add);
+            if (rows.stream()
+                    .noneMatch(row -> row.name().equals(queue) && row.counts().messages() > 0)) {
+                continue;
+            } else if (!isEverywhere && !ShardSets.contains(shards.shardsOf(target, true), shard.shard())) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.NOT_SUPPORTED,
+                        "messages cannot move to another shard, receive and send them instead: queue=" + queue
+                                + " shard=" + shard.shard() + " target=" + target);
+            }
+            shard.create(DestinationKind.QUEUE, target);
+        }
     }
 
     /**
@@ -362,10 +446,11 @@ public final class EponaAdmin implements AutoCloseable {
      *     again
      */
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
+        AdminRequests requests = shards.whole(replay.source(), replay.isOfQueue(), "replay");
         requests.requireVersion(Protocol.REPLAY_VERSION);
         Objects.requireNonNull(name, "name");
         return new NamedReplay(
-                requests, resumableConnection.protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
+                requests, requests.session().protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
     }
 
     /**
@@ -380,13 +465,13 @@ public final class EponaAdmin implements AutoCloseable {
      *     subscription is in use, {@code EPONA-3002} if it does not exist
      */
     public void seek(String clientId, String subscription, String point) throws JMSException {
-        requests.seek(clientId, subscription, point);
+        durableSubscriptions().seek(clientId, subscription, point);
     }
 
     /** Gives access to the delayed messages of a queue, to list, reschedule or cancel them. */
     public DelayedMessages delayed(String queue) throws JMSException {
-        requests.requireVersion(Protocol.START_POSITION_VERSION);
-        return new DelayedMessages(requests, queue);
+        shards.entry().requireVersion(Protocol.START_POSITION_VERSION);
+        return new DelayedMessages(shards, listings, queue);
     }
 
     /**
@@ -396,7 +481,22 @@ public final class EponaAdmin implements AutoCloseable {
      *     is taken
      */
     public void createSchedule(Schedule schedule) throws JMSException {
-        requests.createSchedule(schedule);
+        if (shards.isSingle()) {
+            shards.entry().createSchedule(schedule);
+            return;
+        }
+        for (AdminRequests shard : shards.all()) {
+            if (shard.rows("schedules", "").stream()
+                    .anyMatch(row -> row.get("name").equals(schedule.name()))) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.ILLEGAL_STATE, "schedule exists, delete it first: name=" + schedule.name());
+            }
+        }
+        EponaDestination destination = AdminRequests.destinationOf(schedule);
+        shards.on(shards.map()
+                        .ruleFor(destination.name(), destination.isQueue())
+                        .home())
+                .createSchedule(schedule);
     }
 
     /**
@@ -405,12 +505,12 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if there is no such schedule
      */
     public void deleteSchedule(String name) throws JMSException {
-        requests.deleteSchedule(name);
+        shards.onOwner(ErrorCode.ILLEGAL_STATE, shard -> shard.deleteSchedule(name));
     }
 
     /** Closes the connection. */
     @Override
     public void close() {
-        resumableConnection.close();
+        connection.close();
     }
 }

@@ -4,8 +4,10 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.ResumableConnection;
-import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedSession;
+import io.epona.jms.shard.ShardedXaBranches;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
@@ -34,20 +36,19 @@ public final class CheckedTransactions implements AutoCloseable {
     private static final AsyncLogger LOG = AsyncLogger.of(CheckedTransactions.class);
 
     private final CheckSettings settings;
-    private final ResumableConnection resumableConnection;
+    private final ShardedConnection link;
     /** Completes transactions, whichever session or process started them. */
-    private final SessionXaBranches branches;
+    private final ShardedXaBranches branches;
 
     private final XAConnection connection;
     /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
     private CheckedTransactions(
-            CheckSettings settings, ResumableConnection resumableConnection, XAConnection connection)
-            throws JMSException {
+            CheckSettings settings, ShardedConnection link, ShardedXaBranches branches, XAConnection connection) {
         this.settings = settings;
-        this.resumableConnection = resumableConnection;
-        this.branches = resumableConnection.openSession(false).branches();
+        this.link = link;
+        this.branches = branches;
         this.connection = connection;
     }
 
@@ -59,21 +60,25 @@ public final class CheckedTransactions implements AutoCloseable {
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
         BrokerUriAndCredentials target = new BrokerUriAndCredentials(
                 EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
-        ResumableConnection resumableConnection = ResumableConnection.connect(
-                target, failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
+        ShardedConnection link = new ShardedConnection(
+                target,
+                SharedClientResources.SHARED,
+                failure -> LOG.warn("checked transactions lost the connection to the broker: {}", failure));
         XAConnection connection = null;
         boolean isOpen = false;
         try {
-            resumableConnection.handshake("");
-            if (resumableConnection.protocolVersion() < Protocol.START_POSITION_VERSION) {
+            link.handshake("");
+            ShardedSession session = link.openSession(false);
+            int version = session.shards().first().protocolVersion();
+            // Shard 0 may be unreachable, but no broker with shards is too old.
+            if (link.map() == null && version < Protocol.START_POSITION_VERSION) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.NOT_SUPPORTED,
-                        "broker is too old for checked transactions: protocolVersion="
-                                + resumableConnection.protocolVersion());
+                        "broker is too old for checked transactions: protocolVersion=" + version);
             }
             connection = new EponaXAConnectionFactory(settings.uri(), settings.userName(), settings.password())
                     .createXAConnection();
-            CheckedTransactions opened = new CheckedTransactions(settings, resumableConnection, connection);
+            CheckedTransactions opened = new CheckedTransactions(settings, link, session.branches(), connection);
             if (checker != null) {
                 TransactionStatusCheckResponder.listen(connection, settings, checker, opened::decide);
                 connection.start();
@@ -85,7 +90,7 @@ public final class CheckedTransactions implements AutoCloseable {
                 if (connection != null) {
                     connection.close();
                 }
-                resumableConnection.close();
+                link.close();
             }
         }
     }
@@ -190,7 +195,7 @@ public final class CheckedTransactions implements AutoCloseable {
         try {
             connection.close();
         } finally {
-            resumableConnection.close();
+            link.close();
         }
     }
 }

@@ -13,6 +13,7 @@ import io.epona.protocol.text.Beginning;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DestinationsListedDecoder;
+import io.epona.protocol.wire.InspectEncoder;
 import io.epona.protocol.wire.InspectedDecoder;
 import io.epona.protocol.wire.LocateMessageEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import org.agrona.MutableDirectBuffer;
@@ -153,6 +155,26 @@ public final class AdminRequestSender {
                     "broker is too old to search for messages: protocolVersion=" + transport.protocolVersion());
         }
         return locate(DestinationKind.NONE, "", messageId).count() != 0;
+    }
+
+    /** Blocks until the broker has sent the page of a report that follows a cursor. */
+    public ReportPage page(String report, String about, long after, int maxRows) throws JMSException {
+        return (ReportPage) call(
+                "report name=" + report,
+                List.of(report, about),
+                (request, buffer, offset, header) -> new InspectEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .maxRows(maxRows)
+                        .after(after)
+                        .report(report)
+                        .about(about)
+                        .encodedLength());
+    }
+
+    /** The row of a report that has at most one. Blocks. */
+    public Optional<Map<String, Object>> firstRow(String report, String about) throws JMSException {
+        return page(report, about, 0, 1).rows().stream().findFirst();
     }
 
     /**

@@ -25,6 +25,7 @@ import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 /**
@@ -79,7 +80,17 @@ public final class ClientSession implements SessionXaBranches.Owner {
         ConsumerOpener consumerOpening =
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport::report);
         branches = new SessionXaBranches(
-                sessionNumber, uri, writer, lock, this, transport, sends, consumers, acknowledgements, requests);
+                sessionNumber,
+                uri,
+                writer,
+                lock,
+                this,
+                transport,
+                sends,
+                consumers,
+                acknowledgements,
+                requests,
+                transaction);
         SessionOpener opener = new SessionOpener(
                 writer, lock, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
         receiving = new SessionReceiver(
@@ -158,6 +169,15 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return transport.closeDeadline();
     }
 
+    /** The number of the shard that it is on; 0 without shards. */
+    public int shard() {
+        return transport.shard();
+    }
+
+    public int protocolVersion() {
+        return transport.protocolVersion();
+    }
+
     int number() {
         return sessionNumber;
     }
@@ -171,11 +191,11 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return producerId;
     }
 
-    /** Blocks until the broker has opened the session. */
-    void awaitOpen() throws JMSException {
+    /** Blocks until the broker has opened the session, or a condition holds whose change is signalled like a response. */
+    public void awaitOpen(BooleanSupplier isDeferred) throws JMSException {
         lock.lock();
         try {
-            requests.await(openRequest, "open session");
+            lock.await(() -> openRequest.isComplete() || isDeferred.getAsBoolean(), lock.responseWait("open session"));
             openRequest.throwIfRejected();
         } finally {
             lock.unlock();
@@ -205,6 +225,23 @@ public final class ClientSession implements SessionXaBranches.Owner {
         end(deadline, isConnectionClosing);
     }
 
+    /** Ends a session that the application has never got, without waiting. */
+    public void discard() {
+        lock.lock();
+        try {
+            isEnded = true;
+            if (lock.hasFailed() || !lock.hasBeenOnLink()) {
+                requests.seal(null);
+                release();
+            } else {
+                requests.seal(requests.begin(
+                        number -> SessionRequestEncoder.closeSession(number, sessionNumber), this::release));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** During a close, fails the calls that wait for the broker if the outage has outlasted the close deadline. */
     public void failCallsAfterOutage() {
         lock.lock();
@@ -224,6 +261,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
             isEnded = true;
             if (lock.hasFailed()) {
                 release();
+            } else if (!lock.hasBeenOnLink()) {
+                // Otherwise a shard that is down would get every session of that time when it returns.
+                discard();
             } else {
                 isConfirmed = acknowledgements.awaitConfirmed(deadline);
                 endAtBroker(deadline, isConnectionClosing);
@@ -299,11 +339,6 @@ public final class ClientSession implements SessionXaBranches.Owner {
     /** Whether the session's close is deferred until its XA branches complete. */
     boolean isCloseDeferred() {
         return isCloseDeferred && !isEnded;
-    }
-
-    @Override
-    public void wakeConsumers() {
-        receiving.wakeConsumers();
     }
 
     @Override

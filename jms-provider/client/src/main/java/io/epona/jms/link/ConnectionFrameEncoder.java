@@ -3,6 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AuthenticateEncoder;
 import io.epona.protocol.wire.DisconnectEncoder;
@@ -10,6 +11,7 @@ import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.HelloEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
+import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes the connection-level frames: authentication, handshake, heartbeat and disconnect. */
@@ -39,7 +41,8 @@ final class ConnectionFrameEncoder {
         });
     }
 
-    static OutgoingFrame hello(ConnectionIdentity identity, boolean isResumed, int heartbeatMs) {
+    static OutgoingFrame hello(ConnectionIdentity identity, boolean isResumed, int heartbeatMs, ShardListener shards) {
+        ShardMap map = shards.map();
         return new OutgoingFrame(FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH, (buffer, offset, header) -> {
             HelloEncoder hello = new HelloEncoder().wrapAndApplyHeader(buffer, offset, header);
             hello.magic(Protocol.MAGIC)
@@ -48,6 +51,10 @@ final class ConnectionFrameEncoder {
                     .connectionIdHigh(identity.connectionId().getMostSignificantBits())
                     .connectionIdLow(identity.connectionId().getLeastSignificantBits())
                     .heartbeatMs(heartbeatMs)
+                    .routes((short) (shards == ShardListener.NONE ? 0 : 1))
+                    .shard((short) shards.shard())
+                    .shardMapId(map == null ? 0 : map.id())
+                    .shardMapVersion(map == null ? 0 : map.version())
                     .clientId(identity.clientId())
                     .product(identity.name());
             return Protocol.HEADER_LENGTH + hello.encodedLength();
@@ -78,6 +85,16 @@ final class ConnectionFrameEncoder {
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH
                         + new ResumeCompleteEncoder()
                                 .wrapAndApplyHeader(buffer, offset, header)
+                                .encodedLength());
+    }
+
+    static OutgoingFrame shardMapApplied(long version) {
+        return new OutgoingFrame(
+                FIXED_LENGTH,
+                (buffer, offset, header) -> Protocol.HEADER_LENGTH
+                        + new ShardMapAppliedEncoder()
+                                .wrapAndApplyHeader(buffer, offset, header)
+                                .mapVersion(version)
                                 .encodedLength());
     }
 }

@@ -37,6 +37,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final TemporaryDestinationRegistry temporaryNames;
     private final InboundFrameRouter router;
     private final Consumer<ErrorCodeAndText> onFailure;
+    private final ShardListener shards;
     private final BrokerDialer dialer;
     private final ReconnectScheduler reconnects;
     private final Heartbeats heartbeats;
@@ -59,7 +60,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isHandshakeRequested;
+    private boolean hasBeenLost;
     private ErrorCodeAndText failure;
+    /** Why a shard has been unreachable for longer than the resume timeout; usually null. */
+    private String outage;
+
     private volatile long brokerRunId;
     private volatile int protocolVersion;
     private volatile boolean checksSends;
@@ -70,7 +75,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             FrameWriter writer,
             FrameRoutingTable routingTable,
             TemporaryDestinationRegistry temporaryNames,
+            ShardListener shards,
             Consumer<ErrorCodeAndText> onFailure) {
+        this.shards = shards;
         this.uri = target.uri();
         this.platform = lease.platform();
         RandomGenerator random = platform.newRandom();
@@ -83,7 +90,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.routingTable = routingTable;
         this.temporaryNames = temporaryNames;
         this.onFailure = onFailure;
-        router = new InboundFrameRouter(routingTable, this::checkResumed);
+        router = new InboundFrameRouter(routingTable, shards, this::checkResumed, () -> waiting.complete(null));
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer);
@@ -126,6 +133,15 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     void connect(CompletableFuture<Void> outcome) {
         waiting = outcome;
         startDialing();
+    }
+
+    /** Connects to a further shard like a connection that is lost, so that sessions can be added and used meanwhile. */
+    void connectInBackground(String clientId) {
+        if (state == ConnectionState.NEW) {
+            identity = identity.withClientId(clientId);
+            moveTo(ConnectionState.LOST);
+            reconnects.onLost("not connected yet");
+        }
     }
 
     private void startDialing() {
@@ -188,7 +204,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (state == ConnectionState.DIALING || state == ConnectionState.IDLE) {
             moveTo(ConnectionState.GREETING);
         }
-        reader.writeNow(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS)));
+        reader.writeNow(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS), shards));
     }
 
     @Override
@@ -196,11 +212,12 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (from != reader) {
             return;
         }
-        if (welcome.protocolVersion() < Protocol.MIN_VERSION || welcome.protocolVersion() > Protocol.VERSION) {
+        int minVersion = shards.map() == null ? Protocol.MIN_VERSION : Protocol.SHARD_VERSION;
+        if (welcome.protocolVersion() < minVersion || welcome.protocolVersion() > Protocol.VERSION) {
             from.end(new ErrorCodeAndText(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known="
-                            + Protocol.MIN_VERSION + "-" + Protocol.VERSION));
+                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known=" + minVersion
+                            + "-" + Protocol.VERSION));
             return;
         }
         dialer.onSucceeded();
@@ -217,8 +234,12 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
         if (state == ConnectionState.GREETING) {
             moveTo(ConnectionState.LIVE);
-            waiting.complete(null);
+            // A shard sends its map next, and that completes the handshake.
+            if (welcome.sharded() != 1) {
+                waiting.complete(null);
+            }
         } else {
+            outage = null;
             reconnects.onWelcomed();
             resuming.clear();
             resuming.addAll(routingTable.sessions());
@@ -251,11 +272,14 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (resuming.isEmpty()) {
             writer.write(ConnectionFrameEncoder.resumeComplete());
             moveTo(ConnectionState.LIVE);
-            LOG.info(
-                    "connection resumed: broker={} lostForMs={}",
-                    reader.link().remoteAddress(),
-                    reconnects.lostForMs());
+            if (hasBeenLost) {
+                LOG.info(
+                        "connection resumed: broker={} lostForMs={}",
+                        reader.link().remoteAddress(),
+                        reconnects.lostForMs());
+            }
             reconnects.onLive();
+            shards.onAttemptEnded(true);
         }
     }
 
@@ -266,12 +290,16 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     /** Registers a session, which is opened now or on the next resume. */
     void add(int number, ClientSession session) {
         routingTable.add(number, session);
-        if (failure != null) {
+        if (session.events().isDiscarded()) {
+            routingTable.removeSession(number);
+        } else if (failure != null) {
             session.events().onFailure(failure);
         } else if (state == ConnectionState.CLOSED) {
             session.events().onFailure(new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
         } else if (reader != null && reader.isWelcomed()) {
             session.events().onLink(true);
+        } else if (outage != null) {
+            session.events().onOverdue(outage);
         }
     }
 
@@ -335,6 +363,8 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             fail(reason);
         } else {
             moveTo(ConnectionState.LOST);
+            hasBeenLost = true;
+            shards.onAttemptEnded(false);
             LOG.warn("connection lost: code={} reason={}", reason.code().label(), reason.text());
             routingTable.sessions().forEach(session -> session.events().onLinkLost());
             reconnects.onLost(reason.text());
@@ -345,6 +375,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (isFinal(reason)) {
             fail(reason);
         } else if (wasWelcomed) {
+            shards.onAttemptEnded(false);
             routingTable.sessions().forEach(session -> session.events().onLinkLost());
             reconnects.onLost(reason.text());
         } else {
@@ -355,6 +386,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private void onRoundFailed(ErrorCodeAndText reason) {
         dropUnwelcomed();
         if (state == ConnectionState.LOST) {
+            if (!hasBeenLost) {
+                LOG.warn("shard is unreachable: shard={} tried={}", shards.shard(), reason.text());
+            }
+            hasBeenLost = true;
+            shards.onAttemptEnded(false);
             reconnects.onRoundFailed(reason.text());
         } else if (dialer.isWorthRetrying() && loop.nowNs() - firstDeadlineNs < 0) {
             // A cluster may be in the middle of a leader election.
@@ -383,22 +419,36 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void onResumeTimeout(String reason) {
+        if (shards.onOverdue()) {
+            outage = "shard=" + shards.shard() + " tried=" + reason;
+            routingTable.sessions().forEach(session -> session.events().onOverdue(outage));
+            return;
+        }
         fail(new ErrorCodeAndText(
                 ErrorCode.CONNECT_FAILED,
                 "connection could not be resumed in time: lostForMs=" + reconnects.lostForMs() + " tried=" + reason));
     }
 
     private void fail(ErrorCodeAndText reason) {
-        failure = reason;
-        moveTo(ConnectionState.FAILED);
         LOG.warn(
                 "connection failed permanently: code={} reason={}",
                 reason.code().label(),
                 reason.text());
-        reconnects.stop();
-        endReader();
-        routingTable.sessions().forEach(session -> session.fail(reason));
+        abort(reason);
+        shards.onFailed(reason);
         onFailure.accept(reason);
+    }
+
+    /** Fails the connection without reporting it, as when the link to another shard has failed. */
+    void abort(ErrorCodeAndText reason) {
+        if (state.permits(ConnectionState.FAILED)) {
+            failure = reason;
+            moveTo(ConnectionState.FAILED);
+            reconnects.stop();
+            endReader();
+            routingTable.sessions().forEach(session -> session.fail(reason));
+            fail(waiting, reason);
+        }
     }
 
     private static void fail(CompletableFuture<Void> outcome, ErrorCodeAndText reason) {

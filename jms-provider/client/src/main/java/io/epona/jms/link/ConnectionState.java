@@ -12,7 +12,7 @@ enum ConnectionState {
     GREETING,
     /** Connected, with all sessions open. */
     LIVE,
-    /** The link was lost; the client is reconnecting or reopening its sessions. */
+    /** The link was lost, or is the first to a further shard; the client is reconnecting or reopening its sessions. */
     LOST,
     /** Failed permanently; every call throws. */
     FAILED,
@@ -21,7 +21,7 @@ enum ConnectionState {
 
     boolean permits(ConnectionState next) {
         return switch (this) {
-            case NEW -> next == DIALING || next == CLOSED;
+            case NEW -> next == DIALING || next == LOST || next == FAILED || next == CLOSED;
             case DIALING -> next == IDLE || next == GREETING || next == NEW || next == CLOSED;
             case IDLE -> next == GREETING || next == NEW || next == CLOSED;
             case GREETING -> next == LIVE || next == DIALING || next == NEW || next == CLOSED;

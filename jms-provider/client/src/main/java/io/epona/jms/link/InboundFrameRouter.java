@@ -11,6 +11,8 @@ import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.BackupBegunDecoder;
 import io.epona.protocol.wire.BackupReadDecoder;
@@ -27,10 +29,12 @@ import io.epona.protocol.wire.InspectedDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessagesHandledDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
+import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
+import io.epona.protocol.wire.ShardMapChangedDecoder;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
@@ -39,6 +43,8 @@ import org.agrona.DirectBuffer;
 final class InboundFrameRouter {
     private final FrameRoutingTable routingTable;
     private final Runnable afterResponse;
+    private final ShardListener shards;
+    private final Runnable afterMap;
     private final InboundDeliveryBatch inboundDeliveryBatch = new InboundDeliveryBatch();
 
     private final DeliveryDecoder delivery = new DeliveryDecoder();
@@ -47,8 +53,14 @@ final class InboundFrameRouter {
     private final ProducerCreditDecoder credit = new ProducerCreditDecoder();
     private final AcknowledgeConfirmedDecoder acknowledgeConfirmed = new AcknowledgeConfirmedDecoder();
 
-    /** @param afterResponse runs after each response that may be the last one that a resume waits for */
-    InboundFrameRouter(FrameRoutingTable routingTable, Runnable afterResponse) {
+    /**
+     * @param afterResponse runs after each response that may be the last one that a resume waits for
+     * @param afterMap runs when the listener has got a shard map
+     */
+    InboundFrameRouter(
+            FrameRoutingTable routingTable, ShardListener shards, Runnable afterResponse, Runnable afterMap) {
+        this.shards = shards;
+        this.afterMap = afterMap;
         this.routingTable = routingTable;
         this.afterResponse = afterResponse;
     }
@@ -101,8 +113,22 @@ final class InboundFrameRouter {
             case BranchesListedDecoder.TEMPLATE_ID ->
                 onBranchesListed(new BranchesListedDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> {
-                return false;
+                return routeToShards(header, buffer, offset);
             }
+        }
+        return true;
+    }
+
+    private boolean routeToShards(MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        if (header.templateId() == ShardMapChangedDecoder.TEMPLATE_ID) {
+            ShardMapChangedDecoder frame = new ShardMapChangedDecoder().wrapAndApplyHeader(buffer, offset, header);
+            shards.onMap(frame.shard(), ShardMap.parse(frame.text()));
+            afterMap.run();
+        } else if (header.templateId() == ResolveBranchDecoder.TEMPLATE_ID) {
+            shards.onResolution(
+                    BranchResolution.decode(new ResolveBranchDecoder().wrapAndApplyHeader(buffer, offset, header)));
+        } else {
+            return false;
         }
         return true;
     }

@@ -22,7 +22,7 @@ final class ReconnectScheduler {
 
     private final ClientLoop loop;
     private final BrokerDialer dialer;
-    private final Consumer<String> onGivenUp;
+    private final Consumer<String> onTimeout;
     private final long timeoutMs;
     private final ReconnectBackoff backoff;
     private long lostAtNs;
@@ -32,13 +32,13 @@ final class ReconnectScheduler {
     private ScheduledFuture<?> nextRound;
     private ScheduledFuture<?> deadline;
 
-    /** @param onGivenUp receives the last failure reason once the deadline has passed */
+    /** @param onTimeout receives the last failure reason once the deadline has passed; the attempts go on until {@link #stop} */
     ReconnectScheduler(
-            EponaUri uri, ClientLoop loop, ReconnectBackoff backoff, BrokerDialer dialer, Consumer<String> onGivenUp) {
+            EponaUri uri, ClientLoop loop, ReconnectBackoff backoff, BrokerDialer dialer, Consumer<String> onTimeout) {
         this.backoff = backoff;
         this.loop = loop;
         this.dialer = dialer;
-        this.onGivenUp = onGivenUp;
+        this.onTimeout = onTimeout;
         this.timeoutMs = uri.option(UriOption.RESUME_TIMEOUT_MS);
     }
 
@@ -94,8 +94,7 @@ final class ReconnectScheduler {
             // The remaining time stands still in the queue, and may be tiny.
             deadline = loop.schedule(this::onDeadline, Math.max(QUICK_MS, remainingMs), TimeUnit.MILLISECONDS);
         } else {
-            stop();
-            onGivenUp.accept(lastReason);
+            onTimeout.accept(lastReason);
         }
     }
 

@@ -5,6 +5,7 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
@@ -13,6 +14,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.shard.BranchResolution;
 import jakarta.jms.JMSException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +41,7 @@ public final class ResumableConnection implements XaSessionTransport {
     private final TemporaryDestinationRegistry temporaryNames =
             new TemporaryDestinationRegistry(() -> openSession(false));
     private final ConnectionLifecycle lifecycle;
+    private final ShardListener shards;
     private final Consumer<JMSException> onFailure;
     private final ReentrantLock handshakeLock = new ReentrantLock();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -50,8 +53,10 @@ public final class ResumableConnection implements XaSessionTransport {
     private ResumableConnection(
             BrokerUriAndCredentials target,
             SharedClientResources resources,
-            SharedClientEventLoop.Lease lease,
+            ShardListener shards,
             Consumer<JMSException> onFailure) {
+        SharedClientEventLoop.Lease lease = resources.loop().acquire();
+        this.shards = shards;
         this.resources = resources;
         this.uri = target.uri();
         this.loop = lease.loop();
@@ -64,6 +69,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 writer,
                 routingTable,
                 temporaryNames,
+                shards,
                 failure -> onFailure.accept(failure.toException()));
     }
 
@@ -76,15 +82,26 @@ public final class ResumableConnection implements XaSessionTransport {
      */
     public static ResumableConnection connect(BrokerUriAndCredentials target, Consumer<JMSException> onFailure)
             throws JMSException {
-        return connect(target, SharedClientResources.SHARED, onFailure);
+        return connect(target, SharedClientResources.SHARED, ShardListener.NONE, onFailure);
     }
 
-    /** Like the overload without a runtime, but shares resources only with connections of the given runtime. */
+    /** Creates the link to a further shard, which {@link #connectInBackground} starts. */
+    public static ResumableConnection unconnected(
+            BrokerUriAndCredentials target,
+            SharedClientResources resources,
+            ShardListener shards,
+            Consumer<JMSException> onFailure) {
+        return new ResumableConnection(target, resources, shards, onFailure);
+    }
+
+    /** Like the overload without a runtime, but shares resources only with connections of the given runtime, and may route. */
     public static ResumableConnection connect(
-            BrokerUriAndCredentials target, SharedClientResources resources, Consumer<JMSException> onFailure)
+            BrokerUriAndCredentials target,
+            SharedClientResources resources,
+            ShardListener shards,
+            Consumer<JMSException> onFailure)
             throws JMSException {
-        ResumableConnection connection =
-                new ResumableConnection(target, resources, resources.loop().acquire(), onFailure);
+        ResumableConnection connection = new ResumableConnection(target, resources, shards, onFailure);
         boolean isConnected = false;
         try {
             connection.await(connection.lifecycle::connect, "connect");
@@ -137,25 +154,68 @@ public final class ResumableConnection implements XaSessionTransport {
         }
     }
 
+    /** Keeps trying to connect and to perform the handshake. Does not block. */
+    public void connectInBackground(String clientId) {
+        EventLoops.execute(loop, () -> lifecycle.connectInBackground(clientId));
+    }
+
     /** Blocks until the broker has opened the session. The handshake must be complete. */
     public ClientSession openSession(boolean isTransacted) throws JMSException {
+        ClientSession session = addSession(isTransacted, null);
+        try {
+            session.awaitOpen(() -> false);
+            return session;
+        } catch (JMSException e) {
+            remove(session.number());
+            throw e;
+        }
+    }
+
+    /**
+     * Adds a session, which is opened as soon as there is a link. Does not block.
+     *
+     * @param sibling the same JMS session on another shard, whose lock and producer id this one shares; null for none
+     */
+    public ClientSession addSession(boolean isTransacted, ClientSession sibling) {
         int number = routingTable.nextSession();
+        SessionLock lock = new SessionLock(
+                loop,
+                resources.platform(),
+                number,
+                uri.option(UriOption.REQUEST_TIMEOUT_MS),
+                sibling == null ? null : sibling.lock());
         ClientSession session = new ClientSession(
                 this,
                 number,
                 uri,
                 writer,
-                new SessionLock(loop, resources.platform(), number, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
-                newProducerId(),
+                lock,
+                sibling == null ? newProducerId() : sibling.producerId(),
                 isTransacted);
-        try {
-            execute(() -> lifecycle.add(number, session));
-            session.awaitOpen();
-            return session;
-        } catch (JMSException e) {
-            remove(number);
-            throw e;
+        if (!EventLoops.execute(loop, () -> lifecycle.add(number, session))) {
+            session.events().onFailure(new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
         }
+        return session;
+    }
+
+    /** Tells the shard that no later send is routed by an earlier map. Does nothing while disconnected. */
+    public void confirmMap(long version) {
+        writer.write(ConnectionFrameEncoder.shardMapApplied(version));
+    }
+
+    /** Passes on a message from another shard. Does nothing while disconnected. */
+    public void relay(BranchResolution resolution) {
+        writer.write(new OutgoingFrame(BranchResolution.MAX_LENGTH, resolution::encode));
+    }
+
+    /** Fails the connection without reporting it. Event loop. */
+    public void abort(ErrorCodeAndText reason) {
+        lifecycle.abort(reason);
+    }
+
+    @Override
+    public int shard() {
+        return shards.shard();
     }
 
     /**
@@ -229,7 +289,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     @Override
     public XaParticipantRegistry sharedBranches() {
-        return resources.participants();
+        return resources.participants(shard());
     }
 
     @Override

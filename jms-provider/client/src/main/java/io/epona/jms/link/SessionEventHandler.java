@@ -53,12 +53,31 @@ final class SessionEventHandler {
 
     /** Opens the session on a new link. */
     void onLink(boolean isSameRun) {
-        locked(() -> opener.reopen(openFrame, isSameRun));
+        locked(() -> {
+            if (!isDiscarded()) {
+                opener.reopen(openFrame, isSameRun);
+            }
+        });
     }
 
     /** See {@link SessionLock#onTransferProgress}. */
     void onTransferProgress() {
         lock.onTransferProgress();
+    }
+
+    /** Whether the session was closed before any broker knew of it. */
+    boolean isDiscarded() {
+        lock.lock();
+        try {
+            return requests.isSealed() && !lock.hasBeenOnLink();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link SessionLock#setOverdue}. */
+    void onOverdue(String reason) {
+        locked(() -> lock.setOverdue(reason));
     }
 
     void onLinkLost() {

@@ -10,6 +10,7 @@ import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.UnpreparedXaWork;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 
@@ -24,7 +25,7 @@ public final class SessionSender {
     private final SessionXaBranches.Owner session;
     private final SessionTransport transport;
     private final SendFlowControlWindow sends;
-    private final SessionXaBranches branches;
+
     private final SessionTransactionControl transactions;
     private final UnpreparedXaWork branchWork;
     private final boolean isTransacted;
@@ -46,7 +47,7 @@ public final class SessionSender {
         this.session = session;
         this.transport = transport;
         this.sends = sends;
-        this.branches = branches;
+
         this.transactions = transactions;
         this.branchWork = branches.work();
         this.isTransacted = transactions.isTransacted();
@@ -70,45 +71,44 @@ public final class SessionSender {
     }
 
     /**
-     * Sends an encoded message. Blocks while there is no credit and, unless a completion listener receives the outcome,
-     * while disconnected.
+     * Blocks while there is no credit and, unless a completion listener receives the outcome, while disconnected. Lock held.
      *
-     * @param isAwaited whether the caller waits for the outcome next, if there is one
+     * @param isAwaited whether the caller waits for the outcome after the send, if there is one
+     */
+    public void awaitRoom(EncodedMessageSlice message, boolean isAwaited, EponaDestination destination)
+            throws JMSException {
+        assert lock.isHeld();
+        session.checkNotEnded();
+        if (!sends.hasRoom()) {
+            sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
+        }
+    }
+
+    /**
+     * Sends an encoded message. Lock held since {@link #awaitRoom} has returned.
+     *
      * @return the sequence to wait for with {@link #awaitSent}, 0 if there is nothing to wait for
      */
     public long send(EncodedMessageSlice message, boolean isPersistent, boolean isAwaited, EponaDestination destination)
             throws JMSException {
-        lock.lock();
-        try {
-            session.checkNotEnded();
-            if (isTransacted) {
-                transactions.checkLastCommit();
-            }
-            if (!sends.hasRoom()) {
-                sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
-            }
-            // Check again after the wait: the broker drops a connection that sends on a closed session.
-            session.checkNotEnded();
-            branches.checkBranchNotEnded();
-            if (branchWork.isActive()) {
-                branchWork.send(message);
-                return 0;
-            } else if (isTransacted) {
-                // A rollback-only transaction need not send anything; its commit reports the failure.
-                if (!transactions.isRollbackOnly()) {
-                    sends.sendTransacted(message);
-                }
-                return 0;
-            } else if (isPersistent
-                    || !lock.isLinked()
-                    || sends.needsConfirmation(destination, transport.checksSends())) {
-                return sends.sendConfirmed(message, isAwaited);
-            }
-            sends.sendUnconfirmed(message);
+        assert lock.isHeld();
+        // Check again after the wait: the broker drops a connection that sends on a closed session.
+        session.checkNotEnded();
+
+        if (branchWork.isActive()) {
+            branchWork.send(message);
             return 0;
-        } finally {
-            lock.unlock();
+        } else if (isTransacted) {
+            // A rollback-only transaction need not send anything; its commit reports the failure.
+            if (!transactions.isRollbackOnly()) {
+                sends.sendTransacted(message);
+            }
+            return 0;
+        } else if (isPersistent || !lock.isLinked() || sends.needsConfirmation(destination, transport.checksSends())) {
+            return sends.sendConfirmed(message, isAwaited);
         }
+        sends.sendUnconfirmed(message);
+        return 0;
     }
 
     /** Blocks until the broker has confirmed the send with this sequence; throws if it was rejected. */
@@ -124,15 +124,18 @@ public final class SessionSender {
         }
     }
 
-    /** Whether the outcome of this sequence is known. Lock held. */
+    /** Whether the outcome of this sequence is known, or is given up because its shard is overdue. Lock held. */
     public boolean isSettled(long sequence) {
         assert lock.isHeld();
-        return sends.log().isSettled(sequence);
+        return sends.log().isSettled(sequence) || lock.isOverdue();
     }
 
     /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
     public JMSException takeRejection(long sequence) {
         assert lock.isHeld();
+        if (sequence != 0 && !sends.log().isSettled(sequence)) {
+            return lock.overdue(ErrorCode.OUTCOME_UNKNOWN, "outcome of the send is unknown");
+        }
         ErrorCodeAndText rejection = sends.log().takeRejection(sequence);
         return rejection == null ? null : rejection.toException();
     }

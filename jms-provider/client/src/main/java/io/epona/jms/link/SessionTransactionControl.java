@@ -12,7 +12,6 @@ import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
-import java.util.function.Function;
 
 /**
  * Commits, rolls back and recovers a session. Explicit acknowledgements are here too, because they are sent as commits.
@@ -58,45 +57,58 @@ public final class SessionTransactionControl {
         return transaction.rollbackCause() != null;
     }
 
+    /** Whether the current transaction has sent or received anything here. Lock held. */
+    public boolean hasWork() {
+        return transaction.hasSends() || isRollbackOnly() || !receiving.isRecovering() && !transaction.isEmpty();
+    }
+
+    /** Why the current transaction can no longer commit; usually null. Lock held. */
+    public ErrorCodeAndText rollbackCause() {
+        return transaction.rollbackCause();
+    }
+
+    /** Whether there is a commit whose outcome the application has not learned. Lock held. */
+    public boolean hasUnsettledCommit() {
+        return transaction.hasUnsettledCommit();
+    }
+
     /** Waits for a commit whose caller was interrupted or timed out, and throws if it was rejected. Lock held. */
-    void checkLastCommit() throws JMSException {
-        throwIfRejected(transaction.awaitSettled(), LocalTransactionState::rolledBack);
+    public void checkLastCommit() throws JMSException {
+        throwIfRejected(transaction.awaitSettled());
+    }
+
+    /** The exception for a commit or acknowledgement that has had no effect. */
+    public JMSException rejected(ErrorCodeAndText reason) {
+        return isTransacted ? LocalTransactionState.rolledBack(reason) : LocalTransactionState.lostToOtherConsumer();
+    }
+
+    /** Returns and clears the error of the last commit if the broker has forgotten its outcome; else null. Lock held. */
+    public ErrorCodeAndText takeForgottenCommit() {
+        ErrorCodeAndText taken = forgottenCommit;
+        forgottenCommit = null;
+        return taken;
     }
 
     /**
-     * Blocks until the commit is durable. After an interrupt or a timeout, the next call on the session first waits for
-     * the outcome.
+     * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
+     * after a reconnect. Blocks until it is durable. After an interrupt or a timeout, the next call on the session first waits for the outcome.
      *
-     * @throws jakarta.jms.TransactionRolledBackException if the transaction was rolled back
+     * @throws JMSException of {@link #rejected} if it has had no effect; the messages are then redelivered
      */
     public void commit() throws JMSException {
-        commit("commit", LocalTransactionState::rolledBack);
-    }
-
-    /**
-     * Acknowledges everything that a non-transacted session has delivered. It is sent as a commit, so it is atomic and
-     * its outcome is known even after a reconnect. Blocks until it is durable.
-     *
-     * @throws JMSException if a message went to another consumer while the connection was lost; then nothing is
-     *     acknowledged, and the remaining messages are redelivered
-     */
-    public void acknowledge() throws JMSException {
-        commit("acknowledge", reason -> LocalTransactionState.lostToOtherConsumer());
-    }
-
-    private void commit(String what, Function<ErrorCodeAndText, JMSException> rejection) throws JMSException {
+        String what = isTransacted ? "commit" : "acknowledge";
         lock.lock();
         try {
             session.checkNotEnded();
-            throwIfRejected(transaction.awaitSettled(), rejection);
+            throwIfRejected(transaction.awaitSettled());
             lock.await(this::canCommit, lock.responseWait(what));
             // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
             session.checkNotEnded();
-            throwIfRejected(transaction.rollbackCause(), rejection);
+            throwIfRejected(transaction.rollbackCause());
             if (!transaction.isEmpty()) {
                 forgottenCommit = null;
                 transaction.commit();
-                throwIfRejected(transaction.awaitSettled(), rejection);
+                throwIfRejected(transaction.awaitSettled());
                 session.forgetSettled();
             } else if (forgottenCommit != null) {
                 // A repeated commit asks for the outcome, and a normal return would claim success.
@@ -113,14 +125,13 @@ public final class SessionTransactionControl {
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(ErrorCodeAndText reason, Function<ErrorCodeAndText, JMSException> rejection)
-            throws JMSException {
+    private void throwIfRejected(ErrorCodeAndText reason) throws JMSException {
         if (reason == null) {
             return;
         }
         boolean isForgotten = reason.code() == ErrorCode.OUTCOME_UNKNOWN;
         forgottenCommit = isForgotten && isTransacted ? reason : null;
-        JMSException outcome = isForgotten ? reason.toException() : rejection.apply(reason);
+        JMSException outcome = isForgotten ? reason.toException() : rejected(reason);
         try {
             recoverAll();
         } catch (JMSException e) {
@@ -159,18 +170,16 @@ public final class SessionTransactionControl {
         }
     }
 
-    /** Blocks until the broker has requeued the unacknowledged messages and rolled back the transaction. */
-    public void recover() throws JMSException {
-        lock.lock();
-        try {
-            session.checkNotEnded();
-            forgottenCommit = null;
-            if (transaction.awaitSettled() != null || !transaction.isEmpty() || receiving.hasLoaded()) {
-                recoverAll();
-            }
-        } finally {
-            lock.unlock();
-        }
+    /**
+     * Waits for the outcome of the last commit, and returns whether a rollback has anything to undo. Lock held.
+     */
+    public boolean needsRecovery() throws JMSException {
+        session.checkNotEnded();
+        forgottenCommit = null;
+        return transaction.awaitSettled() != null
+                || transaction.hasRejectedCommit()
+                || (lock.isBypassed() ? hasWork() : !transaction.isEmpty())
+                || receiving.hasLoaded();
     }
 
     /**
@@ -188,12 +197,17 @@ public final class SessionTransactionControl {
     }
 
     void recoverAll() throws JMSException {
-        RequestsAwaitingResponse.Request request = beginRecovery();
-        requests.await(request, "recover");
+        awaitRecovery(beginRecovery());
+    }
+
+    /** Blocks until the broker has requeued the messages, unless it is an unreachable shard, which gets the request later. Lock held. */
+    public void awaitRecovery(RequestsAwaitingResponse.Request request) throws JMSException {
+        lock.await(() -> request.isComplete() || lock.isBypassed(), lock.responseWait("recover"));
         request.throwIfRejected();
     }
 
-    RequestsAwaitingResponse.Request beginRecovery() {
+    /** Rolls back the transaction, and asks the broker to requeue all unacknowledged messages. Lock held. */
+    public RequestsAwaitingResponse.Request beginRecovery() {
         boolean releasesAll = isTransacted || transaction.hasRejectedCommit();
         rollbackHandler.beginRecovery();
         transaction.reset();

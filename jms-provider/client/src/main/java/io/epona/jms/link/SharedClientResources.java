@@ -1,7 +1,11 @@
 package io.epona.jms.link;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.xa.BranchPlacements;
 import io.epona.jms.xa.XaParticipantRegistry;
+import io.epona.protocol.shard.ShardMap;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The resources that connections share: the event loop and sockets, which exist while a connection needs them, and the
@@ -13,7 +17,10 @@ public final class SharedClientResources {
 
     private final ClientPlatform platform;
     private final SharedClientEventLoop loop;
-    private final XaParticipantRegistry participants = new XaParticipantRegistry();
+    private final List<XaParticipantRegistry> participants = Stream.generate(XaParticipantRegistry::new)
+            .limit(ShardMap.MAX_SHARDS)
+            .toList();
+    private final BranchPlacements placements = new BranchPlacements();
 
     public SharedClientResources(ClientPlatform platform) {
         this.platform = platform;
@@ -28,7 +35,12 @@ public final class SharedClientResources {
         return loop;
     }
 
-    XaParticipantRegistry participants() {
-        return participants;
+    /** The participants of branches on the shards with this number, or on brokers without shards for 0. */
+    public XaParticipantRegistry participants(int shard) {
+        return participants.get(shard);
+    }
+
+    public BranchPlacements placements() {
+        return placements;
     }
 }

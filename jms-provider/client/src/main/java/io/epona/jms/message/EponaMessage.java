@@ -433,4 +433,11 @@ public sealed class EponaMessage implements Message
     public final String toString() {
         return getClass().getSimpleName() + "{messageId=" + messageId + " destination=" + destination + "}";
     }
+
+    /** The id of its group; null if it has none. */
+    public final String groupId() throws JMSException {
+        return properties().hasGroup() && properties().get(PropertyNameValidator.GROUP_ID) instanceof String id
+                ? id
+                : null;
+    }
 }

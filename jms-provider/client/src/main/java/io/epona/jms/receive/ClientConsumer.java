@@ -26,6 +26,14 @@ public final class ClientConsumer {
         }
     }
 
+    /** What has become of a message that was fetched on demand when another shard was faster; see {@code SurplusReturner}. */
+    enum Surplus {
+        NONE,
+        RETURNING,
+        RETURNED,
+        FETCHING
+    }
+
     private final int number;
     private final ConsumerFrameHandler handler;
     private final ConsumerDestinationSpec spec;
@@ -35,6 +43,7 @@ public final class ClientConsumer {
     private RequestsAwaitingResponse.Request openRequest;
     private RequestsAwaitingResponse.Request closeRequest;
     private State state = State.OPENING;
+    private Surplus surplus = Surplus.NONE;
     private boolean isOpenOnLink;
     private ErrorCodeAndText failure;
     /** Null if none is set. */
@@ -106,6 +115,19 @@ public final class ClientConsumer {
 
     PrefetchCredit prefetch() {
         return prefetch;
+    }
+
+    Surplus surplus() {
+        return surplus;
+    }
+
+    void setSurplus(Surplus next) {
+        surplus = next;
+    }
+
+    /** Whether the application has received messages from it that it has not acknowledged. */
+    public boolean hasUnacknowledged() {
+        return deliveries.hasUnacknowledged();
     }
 
     State state() {

@@ -4,6 +4,7 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import jakarta.jms.JMSException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Opens and closes the consumers of a session, and removes closed ones once their deliveries are settled. Any thread; blocking
@@ -40,23 +41,62 @@ public final class ConsumerLifecycle {
 
     /** Blocks until the broker has accepted the consumer. */
     public ClientConsumer open(ConsumerDestinationSpec spec) throws JMSException {
+        return open(spec, false);
+    }
+
+    /**
+     * Like {@link #open(ConsumerDestinationSpec)}.
+     *
+     * @param isDeferrable whether to leave it to the reconnect if this is an unreachable shard
+     */
+    public ClientConsumer open(ConsumerDestinationSpec spec, boolean isDeferrable) throws JMSException {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
         lock.lock();
-        ClientConsumer consumer = new ClientConsumer(
-                transport.nextConsumer(), handler, spec, new PrefetchCredit(uri), consumers.waiting());
+        ClientConsumer consumer = create(spec);
+        BooleanSupplier isDeferred = () -> isDeferrable && lock.isBypassed();
         try {
-            lock.await(() -> lock.isLinked() && !requests.isSealed(), lock.responseWait(what));
-            consumers.add(consumer);
-            transport.add(consumer);
-            opener.open(consumer);
-            requests.await(consumer.openRequest(), what);
-            consumer.openRequest().throwIfRejected();
+            lock.await(
+                    () -> (lock.isLinked() || isDeferred.getAsBoolean()) && !requests.isSealed(),
+                    lock.responseWait(what));
+            begin(consumer);
+            lock.await(
+                    () -> consumer.openRequest() != null
+                                    && consumer.openRequest().isComplete()
+                            || isDeferred.getAsBoolean(),
+                    lock.responseWait(what));
+            if (consumer.openRequest() != null) {
+                consumer.openRequest().throwIfRejected();
+            }
+            if (consumer.state() == ClientConsumer.State.OPENING) {
+                consumer.moveTo(ClientConsumer.State.OPEN);
+            }
             return consumer;
         } catch (JMSException e) {
             abortOpen(consumer);
             throw e;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Opens a consumer without waiting; a rejection fails it like one during a resume. Lock held. */
+    public ClientConsumer openInBackground(ConsumerDestinationSpec spec) {
+        ClientConsumer consumer = create(spec);
+        consumer.moveTo(ClientConsumer.State.OPEN);
+        begin(consumer);
+        return consumer;
+    }
+
+    private ClientConsumer create(ConsumerDestinationSpec spec) {
+        return new ClientConsumer(
+                transport.nextConsumer(), handler, spec, new PrefetchCredit(uri), consumers.waiting());
+    }
+
+    private void begin(ClientConsumer consumer) {
+        consumers.add(consumer);
+        transport.add(consumer);
+        if (lock.isOnLink()) {
+            opener.open(consumer);
         }
     }
 
@@ -97,7 +137,8 @@ public final class ConsumerLifecycle {
 
     private void beginEnd(ClientConsumer consumer) {
         consumer.moveTo(ClientConsumer.State.CLOSING);
-        if (consumer.failure() == null) {
+        // No broker knows a consumer that has never been opened on a link.
+        if (consumer.failure() == null && consumer.openRequest() != null) {
             beginClose(consumer);
         } else {
             onClosed(consumer);

@@ -54,7 +54,12 @@ final class PrefetchCredit {
         return usedMessages;
     }
 
-    private boolean isOnDemand() {
+    /** Whether a message has been requested on demand, and not been taken. */
+    boolean isRequested() {
+        return isGranted && usedMessages == 0;
+    }
+
+    boolean isOnDemand() {
         return messages <= 1;
     }
 

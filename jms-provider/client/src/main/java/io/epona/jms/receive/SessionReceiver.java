@@ -35,6 +35,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
     private final MessageGroupRefetcher refetch;
+    private final SurplusReturner surplus;
     private final ConsumerLifecycle lifecycle;
     private final ConsumerRollbackHandler rollbackHandler;
     private int lazyCount;
@@ -61,6 +62,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.refetch = new MessageGroupRefetcher(lock, consumers, flow, requests);
+        this.surplus = new SurplusReturner(writer, lock, consumers, flow, requests);
         this.lifecycle =
                 new ConsumerLifecycle(uri, lock, transport, this, consumers, opener, acknowledgements, requests);
         this.rollbackHandler =
@@ -69,6 +71,15 @@ public final class SessionReceiver implements ConsumerFrameHandler {
 
     public ConsumerLifecycle lifecycle() {
         return lifecycle;
+    }
+
+    public SurplusReturner surplus() {
+        return surplus;
+    }
+
+    /** Whether a rollback has yet to be answered. Lock held. */
+    public boolean isRecovering() {
+        return flow.isRecovering();
     }
 
     public ConsumerRollbackHandler rollbackHandler() {
@@ -241,10 +252,10 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
     }
 
-    /** Whether the consumer has failed permanently although its connection has not. Lock held. */
+    /** Whether the consumer or its session has failed permanently. Lock held. */
     public boolean hasFailed(ClientConsumer consumer) {
         assert lock.isHeld();
-        return consumer.failure() != null;
+        return consumer.failure() != null || lock.hasFailed();
     }
 
     private void replenish(ClientConsumer consumer) {

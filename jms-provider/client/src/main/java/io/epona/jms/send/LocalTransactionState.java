@@ -3,6 +3,7 @@ package io.epona.jms.send;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
@@ -29,6 +30,29 @@ public final class LocalTransactionState {
 
     public boolean isEmpty() {
         return rollbackCause == null && sends.log().transactionCount() == 0 && !consumers.hasUnacknowledged();
+    }
+
+    /**
+     * The sends of a transaction.
+     *
+     * @param messages none if they are too large to keep; valid until the next {@link #reset}
+     */
+    public record Sends(int count, long length, List<EncodedMessageSlice> messages) {}
+
+    public Sends sends() {
+        return new Sends(
+                sends.log().transactionCount(),
+                sends.log().transactionLength(),
+                sends.log().transactionMessages());
+    }
+
+    public boolean hasSends() {
+        return sends.log().transactionCount() > 0;
+    }
+
+    /** Whether there is a commit whose outcome the application has not learned. */
+    public boolean hasUnsettledCommit() {
+        return unsettledCommit != 0;
     }
 
     /** Why the current transaction is rollback-only; null if it is not. */

@@ -88,9 +88,14 @@ public final class SendFlowControlWindow {
     public void awaitRoom(String destination, BooleanSupplier hasRoomHere) throws JMSException {
         assert lock.isHeld();
         lock.await(
-                () -> hasRoom() || !lock.isLinked() && !lock.hasFailed() && hasRoomHere.getAsBoolean(),
+                () -> hasRoom()
+                        || lock.isOverdue()
+                        || !lock.isLinked() && !lock.hasFailed() && hasRoomHere.getAsBoolean(),
                 new SessionLock.Wait(
                         sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
+        if (lock.isOverdue()) {
+            throw lock.overdue(ErrorCode.SEND_TIMED_OUT, "send destination=" + destination);
+        }
     }
 
     /**

@@ -189,6 +189,18 @@ public final class UnconfirmedSendLog {
         arena.trim();
     }
 
+    /** The messages of the current transaction in order; none if it is too large to keep. */
+    List<EncodedMessageSlice> transactionMessages() {
+        return unsettled.stream()
+                .skip(unsettled.size() - keptCount)
+                .map(sent -> ((UnconfirmedSendOrCommit.Message) sent).copy().bytes())
+                .toList();
+    }
+
+    long transactionLength() {
+        return transactionLength;
+    }
+
     /** Forgets the sends of the current transaction. */
     void dropTransaction() {
         releaseKept();

@@ -22,9 +22,12 @@ public final class SessionLock {
     private final ClientLoop loop;
     private final int sessionNumber;
     private final int requestTimeoutMs;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock;
     private final Condition answered;
     private final Condition arrived;
+    /** The instance whose task runs on an arrival: that of the session on shard 0. */
+    private final SessionLock first;
+
     private Runnable onArrival = () -> {};
     private ErrorCodeAndText failure;
     /** The error for calls after the session was closed, which the broker may not know yet; null while it is open. */
@@ -32,17 +35,26 @@ public final class SessionLock {
 
     private SessionPhase phase = SessionPhase.UNLINKED;
     private boolean isReachable;
+    private boolean hasBeenOnLink;
+    private boolean isSharded;
+    /** Why the shard has been unreachable for longer than the resume timeout; usually null. */
+    private String outage;
+
     private long reachableSinceNs;
 
     /** When a large frame last made progress that this session's frames may be waiting for. */
     private volatile long progressNs;
 
-    public SessionLock(ClientLoop loop, ClientPlatform platform, int sessionNumber, int requestTimeoutMs) {
+    /** @param sibling the same JMS session's instance for another shard, whose lock and conditions this one shares; null for none */
+    public SessionLock(
+            ClientLoop loop, ClientPlatform platform, int sessionNumber, int requestTimeoutMs, SessionLock sibling) {
         this.loop = loop;
         this.sessionNumber = sessionNumber;
         this.requestTimeoutMs = requestTimeoutMs;
-        answered = platform.newCondition(lock);
-        arrived = platform.newCondition(lock);
+        first = sibling == null ? this : sibling.first;
+        lock = sibling == null ? new ReentrantLock() : sibling.lock;
+        answered = sibling == null ? platform.newCondition(lock) : sibling.answered;
+        arrived = sibling == null ? platform.newCondition(lock) : sibling.arrived;
         reachableSinceNs = loop.nowNs();
         progressNs = reachableSinceNs;
     }
@@ -61,14 +73,14 @@ public final class SessionLock {
      * The timeout and error codes of a blocking call.
      *
      * @param timeoutMs 0 for no limit; time spent disconnected does not count, since the resume timeout bounds that
-     * @param onTimeout the error code for a timeout
+     * @param onTimeout the error code for a timeout; null if not even an overdue shard ends the wait
      * @param onFailure the error code for a permanent connection failure; null to use the failure's own
      * @param what describes the operation in the exception text
      */
     public record Wait(int timeoutMs, ErrorCode onTimeout, ErrorCode onFailure, Supplier<String> what) {
         /** Waits until the condition holds or the connection fails. */
         public static Wait unlimited(String what) {
-            return new Wait(0, ErrorCode.OUTCOME_UNKNOWN, null, () -> what);
+            return new Wait(0, null, null, () -> what);
         }
     }
 
@@ -113,7 +125,7 @@ public final class SessionLock {
     /** Must be called after any change that {@link #awaitArrival} waits for. */
     public void signalArrival() {
         arrived.signalAll();
-        onArrival.run();
+        first.onArrival.run();
     }
 
     /** Sets the task that runs, with the lock held, on every {@link #signalArrival}. */
@@ -146,7 +158,41 @@ public final class SessionLock {
         return phase != SessionPhase.UNLINKED;
     }
 
+    /** Whether the broker may know the session. */
+    public boolean hasBeenOnLink() {
+        return hasBeenOnLink;
+    }
+
+    /** Notes that the session has other shards, with which it can continue while this one is unreachable. */
+    public void setSharded() {
+        isSharded = true;
+    }
+
+    /** Whether this shard is unreachable, and calls that need no response from it should go on without. */
+    public boolean isBypassed() {
+        return isSharded && !isOnLink();
+    }
+
+    /** Fails the waits for responses until the shard is reachable again. */
+    public void setOverdue(String reason) {
+        outage = reason;
+        answered.signalAll();
+        signalArrival();
+    }
+
+    /** Whether the shard has been unreachable for longer than the resume timeout. */
+    public boolean isOverdue() {
+        return outage != null;
+    }
+
+    /** The exception for a call that needs an {@linkplain #isOverdue overdue} shard. */
+    public JMSException overdue(ErrorCode code, String what) {
+        return JmsExceptionFactory.of(code, "shard is unreachable: " + what + " " + outage);
+    }
+
     public void setReachable(boolean reachable) {
+        hasBeenOnLink |= reachable;
+        outage = reachable ? null : outage;
         isReachable = reachable;
         reachableSinceNs = loop.nowNs();
         answered.signalAll();
@@ -345,6 +391,8 @@ public final class SessionLock {
         ErrorCodeAndText reason = end();
         if (reason != null) {
             throw ended(wait, reason);
+        } else if (outage != null && wait.onTimeout() == ErrorCode.OUTCOME_UNKNOWN) {
+            throw overdue(ErrorCode.OUTCOME_UNKNOWN, wait.what().get());
         }
         long remainingNs = remainingNs(startNs, wait);
         if (remainingNs <= 0) {

@@ -21,10 +21,16 @@ final class ClientXaBranchCompleter {
     private final XaParticipantRegistry xaParticipantRegistry;
     private final SessionXaBranches branches;
     private final BranchXid xid;
+    private final int shards;
     private final List<SessionXaBranches> participants;
 
-    /** @param own the session that the transaction manager called */
-    ClientXaBranchCompleter(SessionXaBranches own, XaParticipantRegistry xaParticipantRegistry, BranchXid xid) {
+    /**
+     * @param own the session that the transaction manager called
+     * @param shards the set of shards of a cross-shard transaction, otherwise 0
+     */
+    ClientXaBranchCompleter(
+            SessionXaBranches own, XaParticipantRegistry xaParticipantRegistry, BranchXid xid, int shards) {
+        this.shards = shards;
         this.xaParticipantRegistry = xaParticipantRegistry;
         this.xid = xid;
         this.participants = xaParticipantRegistry.of(xid);
@@ -38,7 +44,7 @@ final class ClientXaBranchCompleter {
                 switch (verb) {
                     case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
                     case ROLLBACK -> rollBack();
-                    default -> branches.requests().request(verb, xid, 0);
+                    default -> branches.requests().request(verb, xid, 0, shards);
                 };
         boolean isPrepared = verb == BranchVerb.PREPARE && response.code() == XAResource.XA_OK;
         boolean isCommittedBefore = response.code() == XAException.XA_HEURCOM;
@@ -51,13 +57,32 @@ final class ClientXaBranchCompleter {
             }
         }
         if (!isPrepared && isOver(response.code())) {
-            xaParticipantRegistry.remove(xid);
-            for (SessionXaBranches each : participants) {
-                notifyCompleted(each, isUndone);
-            }
+            release(isUndone);
         }
         response.check();
         return response.code();
+    }
+
+    private void release(boolean isUndone) {
+        xaParticipantRegistry.remove(xid);
+        for (SessionXaBranches each : participants) {
+            notifyCompleted(each, isUndone);
+        }
+    }
+
+    /** Releases the sessions from a branch whose outcome other means bring to the broker. */
+    void forget(boolean isCommitted) {
+        participants.forEach(each -> each.settle(xid, isCommitted));
+        release(!isCommitted);
+    }
+
+    /** Rolls back a branch that has ended, without waiting for an unreachable shard. */
+    void rollBackInBackground() {
+        participants.forEach(each -> each.settle(xid, false));
+        // Each session sends it, so that it follows whatever that session is still replaying.
+        (participants.isEmpty() ? List.of(branches) : participants)
+                .forEach(each -> each.requests().decide(BranchVerb.ROLLBACK, xid, shards));
+        release(true);
     }
 
     /** Whether the response leaves the sessions nothing more to do for the branch. */
@@ -92,7 +117,7 @@ final class ClientXaBranchCompleter {
             }
             // The broker may still have the parts of failed sessions, unless it was restarted.
             int lostParts = xaParticipantRegistry.lostParts(xid);
-            XaResponse response = branches.requests().request(verb, xid, parts + lostParts);
+            XaResponse response = branches.requests().request(verb, xid, parts + lostParts, shards);
             boolean isIncomplete = response.code() == XAException.XA_RETRY
                     || parts + lostParts > 0 && response.isUnknownBranch()
                     || isBehind && response.code() == XAException.XAER_PROTO;
@@ -109,7 +134,7 @@ final class ClientXaBranchCompleter {
      * committed it: no transaction manager decides to commit while its prepare is unanswered.
      */
     private XaResponse abort(XaResponse last, int rollbackCode) throws JMSException {
-        if (!branches.requests().request(BranchVerb.ROLLBACK, xid, 0).isUnknownBranch()) {
+        if (!branches.requests().request(BranchVerb.ROLLBACK, xid, 0, shards).isUnknownBranch()) {
             return XaResponse.rolledBack(rollbackCode, "branch could not be completed: " + last.text());
         }
         return xaParticipantRegistry.wasRequested(xid, BranchVerb.COMMIT_ONE_PHASE)
@@ -132,7 +157,7 @@ final class ClientXaBranchCompleter {
         }
         XaResponse response = null;
         for (SessionXaBranches each : speakers.isEmpty() ? List.of(branches) : speakers) {
-            response = each.requests().request(BranchVerb.ROLLBACK, xid, 0);
+            response = each.requests().request(BranchVerb.ROLLBACK, xid, 0, shards);
         }
         return response.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(response) : response;
     }
@@ -145,9 +170,9 @@ final class ClientXaBranchCompleter {
      * @param notFound the response to the rollback
      */
     private XaResponse queryOutcome(XaResponse notFound) throws JMSException {
-        if (branches.requests().request(BranchVerb.COMMIT, xid, 0).code() == XAResource.XA_OK) {
+        if (branches.requests().request(BranchVerb.COMMIT, xid, 0, shards).code() == XAResource.XA_OK) {
             // The prepare of an empty branch counts as a commit too. The broker may forget between the two requests.
-            XaResponse prepared = branches.requests().request(BranchVerb.PREPARE, xid, 0);
+            XaResponse prepared = branches.requests().request(BranchVerb.PREPARE, xid, 0, shards);
             if (prepared.code() == XAResource.XA_RDONLY) {
                 return XaResponse.OK;
             } else if (!prepared.isUnknownBranch()) {

@@ -11,7 +11,7 @@ import jakarta.jms.JMSException;
  * then be auto-committed. They are rejected instead, until the session starts its next branch or this branch turns out
  * to have committed. Guarded by the session lock.
  */
-final class EndedXaBranchGuard {
+public final class EndedXaBranchGuard {
     private Thread starter;
     private boolean isOfListener;
     /** The branch that another thread ended; null if work is allowed. */
@@ -24,14 +24,14 @@ final class EndedXaBranchGuard {
      *     next invocation
      * @return whether work was blocked until now
      */
-    boolean onStarted(boolean inListener) {
+    public boolean onStarted(boolean inListener) {
         starter = Thread.currentThread();
         isOfListener = inListener;
         return unblock();
     }
 
     /** Records that the calling thread has ended, not suspended, the branch. */
-    void onEnded(BranchXid ended) {
+    public void onEnded(BranchXid ended) {
         if (Thread.currentThread() != starter) {
             xid = ended;
         }
@@ -39,30 +39,30 @@ final class EndedXaBranchGuard {
     }
 
     /** Returns whether this unblocked the session. */
-    boolean onCommitted(BranchXid committed) {
+    public boolean onCommitted(BranchXid committed) {
         return committed.equals(xid) && unblock();
     }
 
     /** A branch that a listener started stops blocking work when the listener returns. */
-    void onListenerReturned() {
+    public void onListenerReturned() {
         if (isOfListener) {
             unblock();
         }
     }
 
     /** Allows work again; returns whether it was blocked. */
-    boolean unblock() {
+    public boolean unblock() {
         boolean wasStranded = xid != null;
         xid = null;
         return wasStranded;
     }
 
-    boolean isBlocked() {
+    public boolean isBlocked() {
         return xid != null;
     }
 
     /** @throws jakarta.jms.TransactionRolledBackException if work is blocked */
-    void check() throws JMSException {
+    public void check() throws JMSException {
         if (xid != null) {
             throw JmsExceptionFactory.of(
                     ErrorCode.TRANSACTION_ROLLED_BACK,

@@ -79,8 +79,8 @@ final class SessionXaBranchPart {
         return sendLength + length <= replayLimit;
     }
 
-    void countSend(int length) {
-        sendCount++;
+    void countSends(int count, long length) {
+        sendCount += count;
         sendLength += length;
     }
 

@@ -2,6 +2,7 @@ package io.epona.jms.xa;
 
 import io.epona.jms.receive.AcknowledgementBatcher;
 import io.epona.jms.receive.SessionConsumerSet;
+import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
@@ -36,7 +37,7 @@ public final class SessionXaBranches {
     private final SessionConsumerSet consumers;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
-    private final EndedXaBranchGuard endedGuard = new EndedXaBranchGuard();
+    private final LocalTransactionState transaction;
     private final EndedXaBranchParts ended;
 
     private final Set<BranchXid> suspended = new HashSet<>();
@@ -52,9 +53,6 @@ public final class SessionXaBranches {
     public interface Owner {
         /** Throws if the session has been closed at the broker. Lock held. */
         void checkNotEnded() throws JMSException;
-
-        /** Wakes listeners and receivers, since messages that were withheld may be deliverable now. Lock held. */
-        void wakeConsumers();
 
         /** Removes closed consumers whose deliveries are all settled. Lock held. */
         void forgetSettled();
@@ -77,7 +75,9 @@ public final class SessionXaBranches {
             SendFlowControlWindow sends,
             SessionConsumerSet consumers,
             AcknowledgementBatcher acknowledgements,
-            RequestsAwaitingResponse requests) {
+            RequestsAwaitingResponse requests,
+            LocalTransactionState transaction) {
+        this.transaction = transaction;
         this.participants = transport.sharedBranches();
         this.sessionNumber = sessionNumber;
         this.writer = writer;
@@ -112,48 +112,11 @@ public final class SessionXaBranches {
     }
 
     /**
-     * Throws if the transaction manager has ended the branch in which the application believes it is working. Lock
-     * held.
-     *
-     * @throws jakarta.jms.TransactionRolledBackException if so
-     */
-    public void checkBranchNotEnded() throws JMSException {
-        assert lock.isHeld();
-        endedGuard.check();
-    }
-
-    /** Whether {@link #checkBranchNotEnded} throws. Lock held. */
-    public boolean isBranchEndedElsewhere() {
-        assert lock.isHeld();
-        return endedGuard.isBlocked();
-    }
-
-    /** Stops {@link #checkBranchNotEnded} from throwing. */
-    public void forgetEndedBranch() {
-        lock.lock();
-        try {
-            if (endedGuard.unblock()) {
-                owner.wakeConsumers();
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** A message listener of the session has returned. Lock held. */
-    public void onListenerReturned() {
-        assert lock.isHeld();
-        endedGuard.onListenerReturned();
-    }
-
-    /**
      * Associates the session with a branch. Blocks until the broker responds.
      *
-     * @param inListener whether the caller is a message listener of the session
      * @param timeoutMs after which the broker rolls back a new branch unless it is prepared, 0 for the broker's default
      */
-    public void start(BranchXid xid, BranchStart kind, long timeoutMs, boolean inListener)
-            throws JMSException, XAException {
+    public void start(BranchXid xid, BranchStart kind, long timeoutMs) throws JMSException, XAException {
         lock.lock();
         try {
             checkStart(xid, kind);
@@ -162,6 +125,12 @@ public final class SessionXaBranches {
             acknowledgements.write();
             RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {});
             work.setCurrent(new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, request));
+            if (transaction.rollbackCause() != null) {
+                // The branch takes over what was received before its start, and one such message has gone to another
+                // consumer.
+                work.current().markRollbackOnly();
+                transaction.reset();
+            }
             writer.writeAwaited(XaRequestEncoder.start(sessionNumber, work.current()));
             boolean isGranted = false;
             try {
@@ -179,9 +148,7 @@ public final class SessionXaBranches {
             }
             suspended.remove(xid);
             participants.add(xid, this);
-            if (endedGuard.onStarted(inListener)) {
-                owner.wakeConsumers();
-            }
+
         } finally {
             lock.unlock();
         }
@@ -237,15 +204,8 @@ public final class SessionXaBranches {
                 }
                 part.endWith(kind, part.ranges(), ends.begin(false));
             } else {
-                consumers.acknowledgeDelivered();
                 isEarly = ends.isEarly(kind);
-                part.endWith(kind, consumers.sendAcknowledgements(), ends.begin(isEarly));
-                ended.add(part);
-                work.setCurrent(null);
-                if (kind != BranchEnd.SUSPEND) {
-                    endedGuard.onEnded(xid);
-                    lock.signalArrival();
-                }
+                endCurrent(kind, isEarly);
             }
             writeEnd(part);
             if (!isEarly) {
@@ -254,6 +214,31 @@ public final class SessionXaBranches {
         } finally {
             lock.unlock();
         }
+    }
+
+    private void endCurrent(BranchEnd kind, boolean isEarly) {
+        consumers.acknowledgeDelivered();
+        work.current().endWith(kind, consumers.sendAcknowledgements(), ends.begin(isEarly));
+        ended.add(work.current());
+        work.setCurrent(null);
+    }
+
+    /**
+     * Turns the local transaction into the only part of a new branch, without waiting: the broker's end takes over the sends that it already
+     * has, and the prepare reports any error. Lock held, and the session is linked.
+     */
+    public void adoptLocalTransaction(BranchXid xid) {
+        assert lock.isHeld() && lock.isLinked();
+        SessionXaBranchPart part =
+                new SessionXaBranchPart(xid, ++lastPart, BranchStart.BEGIN, 0, requests.addFrameless(() -> {}));
+        work.setCurrent(part);
+        work.adopt(transaction.sends());
+        transaction.reset();
+        writer.write(XaRequestEncoder.start(sessionNumber, part));
+        requests.complete(part.startRequest().number(), null);
+        participants.add(xid, this);
+        endCurrent(BranchEnd.SUCCESS, true);
+        writeEnd(part);
     }
 
     private void writeEnd(SessionXaBranchPart part) {
@@ -282,7 +267,7 @@ public final class SessionXaBranches {
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        return new ClientXaBranchCompleter(this, participants, xid).run(verb);
+        return completer(xid, 0).run(verb);
     }
 
     /**
@@ -356,6 +341,23 @@ public final class SessionXaBranches {
         owner.onBranchCompleted(isUndone);
     }
 
+    /** @param shards the set of shards of a cross-shard transaction, otherwise 0 */
+    ClientXaBranchCompleter completer(BranchXid xid, int shards) {
+        return new ClientXaBranchCompleter(this, participants, xid, shards);
+    }
+
+    /** Waits for a response for as long as the broker is connected and responsive. */
+    void awaitWhileLinked(RequestsAwaitingResponse.Request request) {
+        lock.lock();
+        try {
+            lock.awaitAnswer(
+                    () -> request.isComplete() || !lock.isLinked() || lock.isFailedOrClosed(),
+                    transport.closeDeadline());
+        } finally {
+            lock.unlock();
+        }
+    }
+
     int sessionNumber() {
         return sessionNumber;
     }
@@ -382,9 +384,7 @@ public final class SessionXaBranches {
             if (isCommitted) {
                 consumers.orderGuard().onCommitted(xid);
             }
-            if (isCommitted && endedGuard.onCommitted(xid)) {
-                owner.wakeConsumers();
-            }
+
         } finally {
             lock.unlock();
         }

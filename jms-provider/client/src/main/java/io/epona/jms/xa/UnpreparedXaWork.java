@@ -1,6 +1,7 @@
 package io.epona.jms.xa;
 
 import io.epona.jms.receive.DeliveryLostInOutage;
+import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.EncodedMessageSlice;
@@ -67,7 +68,7 @@ public final class UnpreparedXaWork {
     public void send(EncodedMessageSlice message) {
         assert lock.isHeld();
         boolean isKept = current.canKeep(message.length(), replayLimit);
-        current.countSend(message.length());
+        current.countSends(1, message.length());
         if (isKept) {
             current.sends().add(arena.copyOf(message));
         } else {
@@ -79,6 +80,12 @@ public final class UnpreparedXaWork {
         } else if (lock.phase() == SessionPhase.REPLAYING) {
             resender.addLastSend(current);
         }
+    }
+
+    /** Adds sends that have been written as those of a local transaction. */
+    void adopt(LocalTransactionState.Sends adopted) {
+        current.countSends(adopted.count(), adopted.length());
+        adopted.messages().forEach(message -> current.sends().add(arena.copyOf(message)));
     }
 
     /** Schedules the end of a part behind the replay that is in progress. */

@@ -31,7 +31,7 @@ public final class XaParticipantRegistry {
     }
 
     /** The sessions that take part in a branch, or did when it was prepared. */
-    synchronized List<SessionXaBranches> of(BranchXid xid) {
+    public synchronized List<SessionXaBranches> of(BranchXid xid) {
         Members members = branches.get(xid);
         return members == null ? List.of() : new ArrayList<>(members.sessions);
     }

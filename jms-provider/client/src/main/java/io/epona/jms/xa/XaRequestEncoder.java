@@ -68,7 +68,7 @@ final class XaRequestEncoder {
         });
     }
 
-    static OutgoingFrame complete(int request, int session, BranchVerb verb, BranchXid xid, int parts) {
+    static OutgoingFrame complete(int request, int session, BranchVerb verb, BranchXid xid, int parts, int shards) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
@@ -77,6 +77,7 @@ final class XaRequestEncoder {
                     .session(session)
                     .verb(verb)
                     .parts(parts)
+                    .shards(shards)
                     .formatId(xid.getFormatId())
                     .putGlobalId(globalId, 0, globalId.length)
                     .putQualifier(qualifier, 0, qualifier.length);

@@ -1,11 +1,14 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAException;
@@ -19,6 +22,8 @@ public final class XaRequestSender {
     private final XaEndRequestTracker ends;
     private final Map<Integer, XaResponse> responses = new HashMap<>();
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
+    /** The cross-shard transactions that have committed, but perhaps not yet on this shard, with their sets of shards. */
+    private final Map<BranchXid, Integer> uncommitted = new LinkedHashMap<>();
 
     XaRequestSender(
             int sessionNumber,
@@ -34,16 +39,63 @@ public final class XaRequestSender {
     }
 
     /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
-    XaResponse request(BranchVerb verb, BranchXid xid, int parts) throws JMSException {
+    XaResponse request(BranchVerb verb, BranchXid xid, int parts, int shards) throws JMSException {
         lock.lock();
         try {
             owner.checkNotEnded();
-            RequestsAwaitingResponse.Request request =
-                    requests.beginAwaited(number -> XaRequestEncoder.complete(number, sessionNumber, verb, xid, parts));
+            RequestsAwaitingResponse.Request request = requests.beginAwaited(
+                    number -> XaRequestEncoder.complete(number, sessionNumber, verb, xid, parts, shards));
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Sends a decision without waiting; while disconnected, after the reconnect. */
+    RequestsAwaitingResponse.Request decide(BranchVerb verb, BranchXid xid, int shards) {
+        lock.lock();
+        try {
+            if (verb == BranchVerb.COMMIT) {
+                uncommitted.put(xid, shards);
+            }
+            int[] number = new int[1];
+            RequestsAwaitingResponse.Request request =
+                    requests.begin(id -> XaRequestEncoder.complete(id, sessionNumber, verb, xid, 0, shards), () -> {
+                        XaResponse response = responses.remove(number[0]);
+                        if (response != null && response.code() != XAException.XAER_RMFAIL) {
+                            uncommitted.remove(xid);
+                        }
+                    });
+            number[0] = request.number();
+            return request;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the broker has yet to confirm a commit that was sent by {@link #decide}. */
+    boolean isUncommitted(BranchXid xid) {
+        lock.lock();
+        try {
+            return uncommitted.containsKey(xid);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Blocks until this shard has the session's earlier cross-shard commits, which a later transaction must not overtake. Lock held. */
+    public void awaitEarlierCommits() throws JMSException {
+        assert lock.isHeld();
+        while (!uncommitted.isEmpty()) {
+            BranchXid xid = uncommitted.keySet().iterator().next();
+            XaResponse response = request(BranchVerb.COMMIT, xid, 0, uncommitted.get(xid));
+            if (response.code() == XAException.XAER_RMFAIL) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.RESOURCES_EXHAUSTED,
+                        "an earlier transaction cannot be completed: " + response.text());
+            }
+            uncommitted.remove(xid);
         }
     }
 

@@ -11,10 +11,10 @@ import javax.transaction.xa.XAResource;
  * @param code an {@link XAException} error code, {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
  * @param text a human-readable reason, empty on success
  */
-record XaResponse(int code, String text) {
+public record XaResponse(int code, String text) {
     static final XaResponse OK = new XaResponse(XAResource.XA_OK, "");
 
-    static XAException failure(int code, String text) {
+    public static XAException failure(int code, String text) {
         XAException failure = new XAException(text);
         failure.errorCode = code;
         return failure;
@@ -25,18 +25,22 @@ record XaResponse(int code, String text) {
     }
 
     /** @throws XAException with this code, unless the request succeeded */
-    void check() throws XAException {
+    public void check() throws XAException {
         if (!isSuccess()) {
             throw failure(code, text);
         }
     }
 
     /** The response for a branch that may or may not have committed in one phase. */
-    static XaResponse hazard(BranchXid xid) {
+    public static XaResponse hazard(BranchXid xid) {
         return new XaResponse(
                 XAException.XA_HEURHAZ,
                 ErrorCode.OUTCOME_UNKNOWN.label()
                         + " outcome is unknown: the broker no longer remembers the branch: xid=" + xid);
+    }
+
+    boolean isRolledBack() {
+        return code >= XAException.XA_RBBASE || code == XAException.XA_HEURRB;
     }
 
     /** Whether the broker has neither the branch nor, unless it is a commit that a rollback found, its outcome. */
@@ -45,7 +49,7 @@ record XaResponse(int code, String text) {
     }
 
     /** The response for a branch that was rolled back because it could not be completed. */
-    static XaResponse rolledBack(int code, String text) {
+    public static XaResponse rolledBack(int code, String text) {
         return new XaResponse(code, ErrorCode.TRANSACTION_ROLLED_BACK.label() + " " + text);
     }
 }

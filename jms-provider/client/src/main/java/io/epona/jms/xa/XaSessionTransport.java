@@ -6,4 +6,7 @@ import io.epona.jms.receive.SessionTransport;
 public interface XaSessionTransport extends SessionTransport {
     /** The registry of all sessions that may join the same branches. */
     XaParticipantRegistry sharedBranches();
+
+    /** The number of the shard; 0 without shards. */
+    int shard();
 }

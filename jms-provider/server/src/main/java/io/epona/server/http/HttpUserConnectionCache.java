@@ -70,7 +70,8 @@ final class HttpUserConnectionCache implements AutoCloseable {
             EponaBroker broker = local.broker()
                     .orElseThrow(() -> new HttpException(HttpException.UNAVAILABLE, local.unavailability()));
             try {
-                return new HttpUserBrokerConnection(broker.monitorVmUri() + "?resumeTimeoutMs=1000", null, null);
+                return new HttpUserBrokerConnection(
+                        broker.monitorVmUri() + "?resumeTimeoutMs=1000&shardRouting=0", null, null);
             } catch (JMSException e) {
                 throw toHttpException(e, true);
             }

@@ -2,7 +2,8 @@ package io.epona.server.transaction;
 
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
@@ -20,25 +21,9 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
         return new XaAdminClient(new BrokerUriAndCredentials(uri, Credentials.of(user, password)));
     }
 
-    private ResumableConnection connect() throws JMSException {
-        ResumableConnection connection = ResumableConnection.connect(target, failure -> {
-            // The next request reports the failure.
-        });
-        boolean isIntroduced = false;
-        try {
-            connection.handshake("");
-            isIntroduced = true;
-        } finally {
-            if (!isIntroduced) {
-                connection.close();
-            }
-        }
-        return connection;
-    }
-
     /** Returns all active and prepared branches, and the heuristic outcomes that operators have decided. */
     public List<XaBranchInfo> list() throws JMSException {
-        ResumableConnection connection = connect();
+        ShardedConnection connection = ShardedConnection.open(target, SharedClientResources.SHARED);
         try {
             return connection.openSession(false).branches().list(true);
         } finally {
@@ -48,7 +33,7 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
 
     /** @throws XAException if the broker did not complete the branch */
     public void decide(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        ResumableConnection connection = connect();
+        ShardedConnection connection = ShardedConnection.open(target, SharedClientResources.SHARED);
         try {
             connection.openSession(false).branches().complete(verb, xid);
         } finally {

@@ -19,6 +19,7 @@ import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
+import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -112,6 +113,10 @@ public final class JournalEffectDescriber {
             fields.put("destination", effect.destination());
         });
         table.add(new ScheduleDeletedDecoder(), (effect, fields) -> fields.put("schedule", effect.schedule()));
+        table.add(new ShardMapSetDecoder(), (effect, fields) -> {
+            fields.put("shard", effect.shard());
+            fields.put("map", effect.text());
+        });
     }
 
     private void addQueues() {

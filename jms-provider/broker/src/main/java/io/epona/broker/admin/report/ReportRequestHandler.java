@@ -111,7 +111,13 @@ public final class ReportRequestHandler {
             }
             ReportPageBuilder page = new ReportPageBuilder(maxRows, authorizer);
             report.fill(page, about, after);
-            request.respond(socket -> AdminResponseEncoder.inspected(socket, request.number(), report.columns(), page));
+            Runnable respond = () -> request.respond(
+                    socket -> AdminResponseEncoder.inspected(socket, request.number(), report.columns(), page));
+            if (report.awaitsDurability()) {
+                request.whenDurable(respond);
+            } else {
+                respond.run();
+            }
         });
     }
 }

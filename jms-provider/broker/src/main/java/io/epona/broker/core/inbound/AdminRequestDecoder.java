@@ -10,6 +10,7 @@ import io.epona.broker.admin.DestinationLister;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.admin.ScheduleRequestHandler;
+import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
@@ -27,6 +28,7 @@ import io.epona.protocol.wire.BeginBackupDecoder;
 import io.epona.protocol.wire.CloseConnectionDecoder;
 import io.epona.protocol.wire.CreateDestinationDecoder;
 import io.epona.protocol.wire.CreateScheduleDecoder;
+import io.epona.protocol.wire.CreateSubscriptionDecoder;
 import io.epona.protocol.wire.DeleteDestinationDecoder;
 import io.epona.protocol.wire.DeleteScheduleDecoder;
 import io.epona.protocol.wire.DeleteSubscriptionDecoder;
@@ -46,6 +48,7 @@ import io.epona.protocol.wire.ReplayMessagesDecoder;
 import io.epona.protocol.wire.RescheduleMessagesDecoder;
 import io.epona.protocol.wire.SeekSubscriptionDecoder;
 import io.epona.protocol.wire.SetPropertiesDecoder;
+import io.epona.protocol.wire.SetShardMapDecoder;
 import io.epona.protocol.wire.StepDownDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -69,6 +72,7 @@ public final class AdminRequestDecoder {
     private final ReportRequestHandler reports;
     private final BrokerControlHandler control;
     private final BackupRequestHandler backups;
+    private final ShardMapHandler shardMaps;
 
     public AdminRequestDecoder(
             ResponseSender responses,
@@ -80,7 +84,8 @@ public final class AdminRequestDecoder {
             ScheduleRequestHandler schedules,
             ReportRequestHandler reports,
             BrokerControlHandler control,
-            BackupRequestHandler backups) {
+            BackupRequestHandler backups,
+            ShardMapHandler shardMaps) {
         this.responses = responses;
         this.destinations = destinations;
         this.bulkOperations = bulkOperations;
@@ -91,6 +96,7 @@ public final class AdminRequestDecoder {
         this.reports = reports;
         this.control = control;
         this.backups = backups;
+        this.shardMaps = shardMaps;
     }
 
     /** @throws ProtocolViolationException if the frame is not an administrative request */
@@ -142,6 +148,10 @@ public final class AdminRequestDecoder {
                 decode(connection, new EndBackupDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BackupCompletedDecoder.TEMPLATE_ID ->
                 decode(connection, new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case SetShardMapDecoder.TEMPLATE_ID ->
+                decode(connection, new SetShardMapDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CreateSubscriptionDecoder.TEMPLATE_ID ->
+                decode(connection, new CreateSubscriptionDecoder().wrapAndApplyHeader(buffer, offset, header));
             default ->
                 throw new ProtocolViolationException(
                         ErrorCode.MALFORMED_FRAME, "unknown template: template=" + header.templateId());
@@ -330,5 +340,16 @@ public final class AdminRequestDecoder {
     private void decode(BrokerConnection connection, BackupCompletedDecoder frame) {
         long timeMs = frame.timeMs();
         run(connection, frame.request(), request -> request.check(() -> backups.complete(request, timeMs)));
+    }
+
+    private void decode(BrokerConnection connection, SetShardMapDecoder frame) {
+        run(connection, frame.request(), request -> shardMaps.set(request, frame.shard(), frame.text()));
+    }
+
+    private void decode(BrokerConnection connection, CreateSubscriptionDecoder frame) {
+        SubscriptionKey key = new SubscriptionKey(frame.clientId(), frame.subscription());
+        SubscriptionAdminHandler.Definition definition = new SubscriptionAdminHandler.Definition(
+                key, frame.topic(), frame.selector(), frame.shared() == 1, frame.noLocal() == 1);
+        run(connection, frame.request(), request -> subscriptions.create(request, definition));
     }
 }

@@ -41,6 +41,7 @@ import io.epona.protocol.wire.RecoverDecoder;
 import io.epona.protocol.wire.ResumeCompleteDecoder;
 import io.epona.protocol.wire.SendBatchDecoder;
 import io.epona.protocol.wire.SendDecoder;
+import io.epona.protocol.wire.ShardMapAppliedDecoder;
 import io.epona.protocol.wire.UnsubscribeDecoder;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -141,6 +142,13 @@ public final class ClientRequestDecoder {
             case DeleteTemporaryDecoder.TEMPLATE_ID ->
                 deleteTemporary(connection, deleteTemporary.wrap(buffer, body, blockLength, version));
             case LoadDecoder.TEMPLATE_ID -> load(connection, load.wrap(buffer, body, blockLength, version));
+            case ShardMapAppliedDecoder.TEMPLATE_ID ->
+                connection
+                        .authorizer()
+                        .shards()
+                        .onMapApplied(new ShardMapAppliedDecoder()
+                                .wrap(buffer, body, blockLength, version)
+                                .mapVersion());
             case ResumeCompleteDecoder.TEMPLATE_ID -> connection.finishResume();
             case HeartbeatDecoder.TEMPLATE_ID -> {
                 // Receiving the heartbeat is all that matters.

@@ -2,6 +2,7 @@ package io.epona.broker.core.inbound;
 
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -10,6 +11,7 @@ import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.RequestFailureGuard;
+import io.epona.broker.session.ShardAccess;
 import io.epona.broker.session.SlowConsumerEvent;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
@@ -196,6 +198,11 @@ public final class ClientSocketHandler {
 
     private void onHello(HandshakeDecoder.Hello hello) {
         User user = authenticator.user();
+        ShardMembership shards = sendDestinations.shards();
+        HandshakeDecoder.Routing routing = hello.routing();
+        if (routing != null && routing.mapId() != 0) {
+            ShardAccess.requireShard(shards, routing.mapId(), routing.shard(), routing.mapVersion());
+        }
 
         int version = Math.min(Protocol.VERSION, hello.protocolVersion());
         int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
@@ -214,24 +221,37 @@ public final class ClientSocketHandler {
             timer.cancel();
             connection = admission.connection();
             connection.setProtocolVersion(version);
+            connection.authorizer().shards().setRouting(routing != null);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             timer = loop.schedule(heartbeatMs, this::heartbeat);
             socket.onHandshakeComplete();
             if (version >= Protocol.FRAGMENT_VERSION) {
                 socket.enableFragments(connection.consumers()::sessionOf);
             }
-            frames.welcome(
-                    socket,
-                    new BrokerFrameEncoder.WelcomeFields(
-                            version,
-                            admission.isResumed(),
-                            acceptor.runId(),
-                            heartbeatMs,
-                            settings.resumeGraceMs(),
-                            access.hasPermissionRules() || sendDestinations.mayReject(),
-                            effects.versions().allows(EffectsSchemaVersions.COMPRESSION)));
+            welcome(version, admission.isResumed(), routing != null);
         } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
+        }
+    }
+
+    private void welcome(int version, boolean isResumed, boolean isRouting) {
+        ShardMembership shards = sendDestinations.shards();
+        boolean hasMap = isRouting && shards.durableMap() != null;
+        boolean checksSends =
+                access.hasPermissionRules() || sendDestinations.mayReject() || !isRouting && shards.map() != null;
+        frames.welcome(
+                socket,
+                new BrokerFrameEncoder.WelcomeFields(
+                        version,
+                        isResumed,
+                        acceptor.runId(),
+                        heartbeatMs,
+                        settings.resumeGraceMs(),
+                        checksSends,
+                        effects.versions().allows(EffectsSchemaVersions.COMPRESSION),
+                        hasMap));
+        if (hasMap) {
+            frames.shardMapChanged(socket, shards.shard(), shards.durableMap());
         }
     }
 

@@ -24,10 +24,23 @@ final class HandshakeDecoder {
     /** The SCRAM client-final message. */
     record Proof(String clientFinal) implements HandshakeFrame {}
 
-    /** The request to open or resume a connection. */
+    /**
+     * The request to open or resume a connection.
+     *
+     * @param routing null for a client that does not route
+     */
     record Hello(
-            int protocolVersion, ConnectionId id, boolean isResuming, long heartbeatMs, String clientId, String name)
+            int protocolVersion,
+            ConnectionId id,
+            boolean isResuming,
+            long heartbeatMs,
+            Routing routing,
+            String clientId,
+            String name)
             implements HandshakeFrame {}
+
+    /** What a client that routes takes this broker for. The map id is 0 until it has learned a map. */
+    record Routing(long mapId, int shard, long mapVersion) {}
 
     /** Reads the header of a frame, to which the other methods then refer. */
     void wrap(DirectBuffer buffer, int offset, boolean isInHandshake) {
@@ -71,11 +84,15 @@ final class HandshakeDecoder {
     private static Hello decode(HelloDecoder frame) {
         checkProtocol(frame.magic(), frame.protocolVersion());
         ConnectionId id = new ConnectionId(frame.connectionIdHigh(), frame.connectionIdLow());
+        Routing routing = frame.protocolVersion() >= Protocol.SHARD_VERSION && frame.routes() == 1
+                ? new Routing(frame.shardMapId(), frame.shard(), frame.shardMapVersion())
+                : null;
         return new Hello(
                 frame.protocolVersion(),
                 id,
                 frame.resumed() != 0,
                 frame.heartbeatMs(),
+                routing,
                 frame.clientId(),
                 frame.product());
     }

@@ -9,6 +9,7 @@ import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
@@ -16,6 +17,7 @@ import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.EndBranchDecoder;
 import io.epona.protocol.wire.ListBranchesDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,8 @@ public final class XaRequestDecoder {
             case CompleteBranchDecoder.TEMPLATE_ID ->
                 complete(connection, complete.wrap(buffer, body, length, version));
             case ListBranchesDecoder.TEMPLATE_ID -> list(connection, list.wrap(buffer, body, length, version));
+            case ResolveBranchDecoder.TEMPLATE_ID ->
+                requests.resolve(connection, decode(new ResolveBranchDecoder().wrap(buffer, body, length, version)));
             default -> {
                 return false;
             }
@@ -111,7 +115,7 @@ public final class XaRequestDecoder {
         byte[] qualifier = new byte[frame.qualifierLength()];
         frame.getQualifier(qualifier, 0, qualifier.length);
         BranchXid xid = xid(formatId, globalId, qualifier);
-        requests.complete(connection, session, request, verb, xid, parts);
+        requests.complete(connection, session, request, verb, xid, parts, frame.shards());
     }
 
     private void list(BrokerConnection connection, ListBranchesDecoder frame) {
@@ -119,5 +123,13 @@ public final class XaRequestDecoder {
         BrokerSession session = connection.session((int) frame.session());
         boolean isAll = frame.all() != 0;
         requests.list(connection, session, request, isAll);
+    }
+
+    private static BranchResolution decode(ResolveBranchDecoder frame) {
+        try {
+            return BranchResolution.decode(frame);
+        } catch (IllegalArgumentException e) {
+            throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, e.getMessage());
+        }
     }
 }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  */
 public final class DestinationPolicyResolver {
     private final DestinationSettings settings;
+    private final ShardMembership shards = new ShardMembership();
     private final Map<QueueName, PolicyOverride> overrides = new HashMap<>();
     /** Dead-letter and expiry queues of the destinations that have properties; null if it must be recomputed. */
     private Set<String> deadLetterQueues;
@@ -56,6 +57,10 @@ public final class DestinationPolicyResolver {
 
     DestinationSettings settings() {
         return settings;
+    }
+
+    public ShardMembership shards() {
+        return shards;
     }
 
     /** Sets the listener that is notified when a destination's properties are set or removed. */
@@ -149,10 +154,11 @@ public final class DestinationPolicyResolver {
         return settings.rules().stream().anyMatch(rule -> rule.limits().isAny()) || !overrides.isEmpty();
     }
 
-    /** Whether delivery is paused for a queue, or for a subscription's topic. */
+    /** Whether delivery is paused for a queue, or for a subscription's topic: by an administrator, or during a move. */
     public boolean isDeliveryPaused(QueueName queue) {
         return deliveryPausedCount > 0
-                && properties(queue.destination(), queue.isTopic()).isPausedForReceivers();
+                        && properties(queue.destination(), queue.isTopic()).isPausedForReceivers()
+                || shards.holdsDelivery(queue);
     }
 
     public void set(String name, boolean isTopic, DestinationProperties properties) {

@@ -3,15 +3,13 @@ package io.epona.broker.message.selector;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.protocol.GroupHash;
 import java.util.List;
 
 /** Reads a message's group from its JMSXGroupID and JMSXGroupSeq properties. Not thread-safe. */
 public final class MessageGroupReader {
     /** The sequence number of a group's last message. */
     private static final long LAST = -1;
-
-    private static final long FIRST_FACTOR = 0x100000001B3L;
-    private static final long LAST_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final NamedPropertyDecoder properties = new NamedPropertyDecoder(List.of("JMSXGroupID", "JMSXGroupSeq"));
 
@@ -32,16 +30,8 @@ public final class MessageGroupReader {
         if (id.type() != SelectorValueType.TEXT || id.textLength() == 0) {
             return MessageGroupKey.NONE;
         }
-        return MessageGroupKey.of(hash(id), sequence.type() == SelectorValueType.INT && sequence.integer() == LAST);
-    }
-
-    /** Checkpoints store this hash, so the function must never change. */
-    private static long hash(SelectorValue text) {
-        long hash = text.textLength();
-        for (int i = 0; i < text.textLength(); i++) {
-            hash = (hash ^ text.text().getByte(text.textOffset() + i)) * FIRST_FACTOR;
-        }
-        hash = (hash ^ hash >>> Integer.SIZE) * LAST_FACTOR;
-        return hash ^ hash >>> Integer.SIZE;
+        return MessageGroupKey.of(
+                GroupHash.of(id.text(), id.textOffset(), id.textLength()),
+                sequence.type() == SelectorValueType.INT && sequence.integer() == LAST);
     }
 }

@@ -18,6 +18,11 @@ public interface Report {
         return false;
     }
 
+    /** Whether a page is sent only once the state that it shows is durable, because decisions depend on it. */
+    default boolean awaitsDurability() {
+        return false;
+    }
+
     /** Whether each row describes one destination, so that a user who administers only some can see those rows. */
     default boolean isByDestination() {
         return false;

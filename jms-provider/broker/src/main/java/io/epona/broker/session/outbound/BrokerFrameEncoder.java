@@ -7,6 +7,8 @@ import io.epona.broker.storage.producer.ProducerOutcomes;
 import io.epona.broker.transaction.xa.XaBranchResult;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.AuthenticatedEncoder;
@@ -24,6 +26,7 @@ import io.epona.protocol.wire.ResponseEncoder;
 import io.epona.protocol.wire.SendConfirmedEncoder;
 import io.epona.protocol.wire.SendRejectedEncoder;
 import io.epona.protocol.wire.SessionOpenedEncoder;
+import io.epona.protocol.wire.ShardMapChangedEncoder;
 import io.epona.protocol.wire.WelcomeEncoder;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +64,8 @@ public final class BrokerFrameEncoder {
             int heartbeatMs,
             int resumeGraceMs,
             boolean checksSends,
-            boolean acceptsCompression) {}
+            boolean acceptsCompression,
+            boolean isSharded) {}
 
     public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
@@ -76,8 +80,26 @@ public final class BrokerFrameEncoder {
                 .resumeGraceMs(fields.resumeGraceMs())
                 .checksSends((short) (fields.checksSends() ? 1 : 0))
                 .acceptsCompression((short) (fields.acceptsCompression() ? 1 : 0))
+                .sharded((short) (fields.isSharded() ? 1 : 0))
                 .putProduct(product, 0, product.length);
         socket.end(HEADER + welcome.encodedLength());
+    }
+
+    public void shardMapChanged(ClientSocket socket, int shard, ShardMap map) {
+        byte[] text = map.toString().getBytes(StandardCharsets.UTF_8);
+        MutableDirectBuffer buffer = socket.begin(
+                HEADER + ShardMapChangedEncoder.BLOCK_LENGTH + ShardMapChangedEncoder.textHeaderLength() + text.length);
+        socket.end(HEADER
+                + new ShardMapChangedEncoder()
+                        .wrapAndApplyHeader(buffer, socket.offset(), header)
+                        .shard((short) shard)
+                        .putText(text, 0, text.length)
+                        .encodedLength());
+    }
+
+    public void resolveBranch(ClientSocket socket, BranchResolution resolution) {
+        MutableDirectBuffer buffer = socket.begin(BranchResolution.MAX_LENGTH);
+        socket.end(resolution.encode(buffer, socket.offset(), header));
     }
 
     /** Sends the SCRAM challenge. */

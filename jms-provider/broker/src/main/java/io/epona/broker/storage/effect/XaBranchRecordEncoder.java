@@ -87,8 +87,10 @@ public final class XaBranchRecordEncoder {
      * Records that a branch is prepared, and ends the group.
      *
      * @param producers ids of the participating sessions
+     * @param shards the set of shards of a cross-shard transaction; usually 0
      */
-    public void prepared(long branch, BranchXid xid, BranchOrigin origin, long preparedMs, LongArrayList producers) {
+    public void prepared(
+            long branch, BranchXid xid, BranchOrigin origin, long preparedMs, LongArrayList producers, int shards) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         byte[] clientId = origin.clientId().getBytes(StandardCharsets.UTF_8);
@@ -109,6 +111,7 @@ public final class XaBranchRecordEncoder {
                 .preparedMs(preparedMs)
                 .connectionIdHigh(origin.connection().high())
                 .connectionIdLow(origin.connection().low())
+                .shards(shards)
                 .formatId(xid.getFormatId());
         BranchPreparedEncoder.ProducersEncoder group = prepared.producersCount(producers.size());
         for (int i = 0; i < producers.size(); i++) {
@@ -120,8 +123,12 @@ public final class XaBranchRecordEncoder {
         effects.commit(true);
     }
 
-    /** Records the outcome of a branch, and ends the group. */
-    public void completed(BranchXid xid, BranchOutcome outcome, long completedMs) {
+    /**
+     * Records the outcome of a branch, and ends the group.
+     *
+     * @param shards the set of shards for which it is pinned; usually 0
+     */
+    public void completed(BranchXid xid, BranchOutcome outcome, long completedMs, int shards) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         int length = HEADER
@@ -135,6 +142,7 @@ public final class XaBranchRecordEncoder {
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .outcome(outcome)
                 .completedMs(completedMs)
+                .shards(shards)
                 .formatId(xid.getFormatId())
                 .putGlobalId(globalId, 0, globalId.length)
                 .putQualifier(qualifier, 0, qualifier.length);

@@ -47,6 +47,7 @@ public final class XaBranch {
     private String rollbackReason = "";
     private long number;
     private long preparedMs;
+    private int shards;
     private long position;
     private long recordedLength;
 
@@ -175,11 +176,20 @@ public final class XaBranch {
         return rollbackReason;
     }
 
-    /** @param branchNumber identifies the branch in the journal */
-    public void prepare(long branchNumber, long nowMs) {
+    /**
+     * @param branchNumber identifies the branch in the journal
+     * @param participants see {@link #shards}
+     */
+    public void prepare(long branchNumber, long nowMs, int participants) {
+        shards = participants;
         transitionTo(XaBranchState.PREPARED);
         number = branchNumber;
         preparedMs = nowMs;
+    }
+
+    /** The set of shards that have prepared or will prepare a cross-shard transaction; 0 if a transaction manager decides the branch. */
+    public int shards() {
+        return shards;
     }
 
     public long number() {

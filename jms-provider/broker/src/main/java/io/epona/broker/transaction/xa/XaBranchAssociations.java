@@ -109,7 +109,7 @@ public final class XaBranchAssociations {
 
     private XaBranchResult begin(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(start.xid());
-        if (known != null || outcome != null && outcome.isHeuristic()) {
+        if (known != null || outcome != null && (outcome.isHeuristic() || outcome.shards() != 0)) {
             return new XaBranchResult(XAException.XAER_DUPID, "branch exists: xid=" + start.xid());
         }
         if (outcome != null) {

@@ -8,6 +8,7 @@ import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -19,6 +20,7 @@ import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ public final class XaBranchCompleter {
     private final MessageRemover removal;
     private final RedeliveryHandler redelivery;
     private final XaBranchStore store;
+    private final ShardMembership membership;
 
     public XaBranchCompleter(
             XaBranchAssociations branches,
@@ -51,7 +54,9 @@ public final class XaBranchCompleter {
             XaBranchDeadLetterSender deadLetters,
             ProducerThrottle throttle,
             MessageRemover removal,
-            RedeliveryHandler redelivery) {
+            RedeliveryHandler redelivery,
+            ShardMembership membership) {
+        this.membership = membership;
         this.branches = branches;
         this.effects = effects;
         this.router = router;
@@ -63,11 +68,19 @@ public final class XaBranchCompleter {
         this.store = branches.store();
     }
 
-    /** @param parts how many parts the branch has according to the client */
-    public XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts) {
+    /**
+     * @param parts how many parts the branch has according to the client
+     * @param shards the set of shards if the request belongs to the commit of a cross-shard transaction, otherwise 0
+     */
+    public XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts, int shards) {
         XaBranch branch = store.find(xid);
+        if (shards != 0 && (membership.map() == null || !ShardSets.contains(shards, membership.shard()))) {
+            return XaBranchResult.protocol("broker is not a shard of this transaction: xid=" + xid);
+        } else if (branch != null && branch.shards() != shards && isDecidedElsewhere(verb, branch)) {
+            return new XaBranchResult(XAException.XAER_RMFAIL, "cross-shard transaction is being resolved: xid=" + xid);
+        }
         return switch (verb) {
-            case PREPARE -> branch == null ? preparedBefore(xid) : prepare(branch, parts);
+            case PREPARE -> branch == null ? preparedBefore(xid) : prepare(branch, parts, shards);
             case COMMIT -> branch == null ? committedBefore(xid, false) : commit(branch);
             case COMMIT_ONE_PHASE -> branch == null ? committedBefore(xid, parts > 0) : commitOnePhase(branch, parts);
             case ROLLBACK -> branch == null ? rolledBackBefore(xid) : rollBack(branch);
@@ -77,6 +90,16 @@ public final class XaBranchCompleter {
             case OPERATOR_ROLLBACK -> branch == null ? decidedBefore(xid, false) : operatorRollBack(branch);
             default -> throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA verb: verb=" + verb);
         };
+    }
+
+    /** A transaction manager sees a cross-shard transaction as a one-phase commit, and can at most roll it back on its coordinator. */
+    private boolean isDecidedElsewhere(BranchVerb verb, XaBranch branch) {
+        return branch.shards() != 0
+                && (verb == BranchVerb.COMMIT || verb == BranchVerb.ROLLBACK && !isCoordinator(branch));
+    }
+
+    boolean isCoordinator(XaBranch branch) {
+        return branch.shards() != 0 && ShardSets.lowest(branch.shards()) == membership.shard();
     }
 
     /** Whether preparing the branch must wait for a destination that is paused or full. */
@@ -148,20 +171,20 @@ public final class XaBranchCompleter {
         return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: xid=" + xid);
     }
 
-    private XaBranchResult prepare(XaBranch branch, long parts) {
+    private XaBranchResult prepare(XaBranch branch, long parts, int shards) {
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             return XaBranchResult.OK;
         }
         XaBranchResult rejection = checkPreconditions(branch, parts);
         if (rejection != null) {
             return rejection;
-        } else if (branch.work().isEmpty()) {
+        } else if (branch.work().isEmpty() && shards == 0) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.READ_ONLY;
         } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
             return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
-        branch.prepare(router.takeNumber(), store.nowMs());
+        branch.prepare(router.takeNumber(), store.nowMs(), shards);
         branches.windows().spend(branch);
         store.recordPrepared(branch, effects);
         store.notifyPrepared(branch);
@@ -282,7 +305,8 @@ public final class XaBranchCompleter {
         if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
             branches.windows().spend(branch);
         }
-        store.recordOutcome(branch.xid(), outcome, effects);
+        boolean isPinned = outcome == BranchOutcome.COMMITTED && isCoordinator(branch);
+        store.recordOutcome(branch.xid(), outcome, isPinned ? branch.shards() : 0, effects);
         store.remove(branch);
     }
 
@@ -334,8 +358,9 @@ public final class XaBranchCompleter {
             return XaBranchResult.protocol("branch is not completed: xid=" + xid);
         } else if (store.outcomes().find(xid) == null) {
             return XaBranchResult.UNKNOWN;
+        } else if (store.outcomes().find(xid).shards() == 0) {
+            store.forgetOutcome(xid, effects);
         }
-        store.forgetOutcome(xid, effects);
         return XaBranchResult.OK;
     }
 

@@ -17,7 +17,7 @@ import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class XaBranchStore implements JournaledState {
 
     private static final int LENGTH_AS_ONE = 1024;
 
-    private final Map<BranchXid, XaBranch> byXid = new HashMap<>();
+    private final Map<BranchXid, XaBranch> byXid = new LinkedHashMap<>();
     /** The journaled branches, in position order. */
     private final Set<XaBranch> recorded = new LinkedHashSet<>();
 
@@ -161,9 +161,14 @@ public final class XaBranchStore implements JournaledState {
 
     /** Journals a branch's outcome, which ends the current record group, and remembers it. */
     void recordOutcome(BranchXid xid, BranchOutcome outcome, JournalEffectWriter effects) {
+        recordOutcome(xid, outcome, 0, effects);
+    }
+
+    /** @param shards the set of shards for which the outcome is pinned */
+    void recordOutcome(BranchXid xid, BranchOutcome outcome, int shards, JournalEffectWriter effects) {
         long nowMs = nowMs();
-        new XaBranchRecordEncoder(effects).completed(xid, outcome, nowMs);
-        outcomes.put(xid, outcome, nowMs, effects.lastPosition());
+        new XaBranchRecordEncoder(effects).completed(xid, outcome, nowMs, shards);
+        outcomes.put(xid, outcome, nowMs, shards, effects.lastPosition());
     }
 
     /** Discards a branch's outcome, in the journal too. */
@@ -188,7 +193,13 @@ public final class XaBranchStore implements JournaledState {
                 .consumed()
                 .forEach((queue, messages) ->
                         to.acknowledged(branch.number(), queue.number(), messages.durableNumbers()));
-        to.prepared(branch.number(), branch.xid(), branch.origin(), branch.preparedMs(), branch.producers());
+        to.prepared(
+                branch.number(),
+                branch.xid(),
+                branch.origin(),
+                branch.preparedMs(),
+                branch.producers(),
+                branch.shards());
     }
 
     @Override
@@ -235,7 +246,7 @@ public final class XaBranchStore implements JournaledState {
 
     private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter journalEffectWriter) {
         new XaBranchRecordEncoder(journalEffectWriter)
-                .completed(outcome.xid(), outcome.outcome(), outcome.completedMs());
+                .completed(outcome.xid(), outcome.outcome(), outcome.completedMs(), outcome.shards());
     }
 
     /** Adds the branches' sent and consumed messages to the audit. */

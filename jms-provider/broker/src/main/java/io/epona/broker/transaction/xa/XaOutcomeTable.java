@@ -3,6 +3,7 @@ package io.epona.broker.transaction.xa;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -15,7 +16,7 @@ import java.util.Set;
 /**
  * The outcomes of completed XA branches, for transaction managers that retry after a lost response. Ordinary outcomes
  * are kept for a retention time and up to a limit, beyond which the oldest are evicted. Heuristic outcomes, which an
- * operator decided, are kept until they are explicitly forgotten.
+ * operator decided, are kept until they are explicitly forgotten. The commit of a cross-shard transaction is <em>pinned</em> on its coordinator until all its shards have committed: to them, an unknown outcome means a rollback.
  */
 public final class XaOutcomeTable {
     /** The approximate size of an outcome record. */
@@ -27,6 +28,7 @@ public final class XaOutcomeTable {
     private final Map<BranchXid, XaOutcomeEntry> ordinary = new LinkedHashMap<>();
 
     private final Map<BranchXid, XaOutcomeEntry> heuristic = new LinkedHashMap<>();
+    private final Map<BranchXid, XaOutcomeEntry> pinned = new LinkedHashMap<>();
     /** The journaled outcomes, in position order. */
     private final Set<XaOutcomeEntry> recorded = new LinkedHashSet<>();
 
@@ -49,6 +51,7 @@ public final class XaOutcomeTable {
         private final BranchOutcome outcome;
         private final boolean isReadOnly;
         private final long completedMs;
+        private int shards;
         private long position;
 
         private XaOutcomeEntry(
@@ -77,6 +80,11 @@ public final class XaOutcomeTable {
             return completedMs;
         }
 
+        /** The set of shards for which the outcome is pinned; 0 if it is not. */
+        public int shards() {
+            return shards;
+        }
+
         boolean isCommitted() {
             return outcome == BranchOutcome.COMMITTED || outcome == BranchOutcome.HEURISTICALLY_COMMITTED;
         }
@@ -90,12 +98,18 @@ public final class XaOutcomeTable {
     /** The outcome of a branch, null if it is not known. */
     public XaOutcomeEntry find(BranchXid xid) {
         XaOutcomeEntry entry = ordinary.get(xid);
-        return entry == null ? heuristic.get(xid) : entry;
+        return entry == null ? heuristic.getOrDefault(xid, pinned.get(xid)) : entry;
     }
 
-    /** Adds an outcome that is journaled at a position. */
-    public void put(BranchXid xid, BranchOutcome outcome, long completedMs, long position) {
-        put(new XaOutcomeEntry(xid, outcome, false, completedMs, position));
+    /**
+     * Adds an outcome that is journaled at a position.
+     *
+     * @param shards see {@link XaOutcomeEntry#shards}
+     */
+    public void put(BranchXid xid, BranchOutcome outcome, long completedMs, int shards, long position) {
+        XaOutcomeEntry entry = new XaOutcomeEntry(xid, outcome, false, completedMs, position);
+        entry.shards = shards;
+        put(entry);
     }
 
     /**
@@ -111,7 +125,7 @@ public final class XaOutcomeTable {
 
     private void put(XaOutcomeEntry entry) {
         remove(entry.xid);
-        (entry.isHeuristic() ? heuristic : ordinary).put(entry.xid, entry);
+        (entry.isHeuristic() ? heuristic : entry.shards == 0 ? ordinary : pinned).put(entry.xid, entry);
         if (entry.position != NOWHERE) {
             recorded.add(entry);
         }
@@ -146,7 +160,7 @@ public final class XaOutcomeTable {
     public void remove(BranchXid xid) {
         XaOutcomeEntry entry = ordinary.remove(xid);
         if (entry == null) {
-            entry = heuristic.remove(xid);
+            entry = heuristic.containsKey(xid) ? heuristic.remove(xid) : pinned.remove(xid);
         }
         recorded.remove(entry);
     }
@@ -178,5 +192,10 @@ public final class XaOutcomeTable {
     /** The outcomes that an operator decided, by branch. */
     public Map<BranchXid, XaOutcomeEntry> heuristic() {
         return Collections.unmodifiableMap(heuristic);
+    }
+
+    /** The pinned outcomes. */
+    public Collection<XaOutcomeEntry> pinned() {
+        return Collections.unmodifiableCollection(pinned.values());
     }
 }

@@ -27,7 +27,7 @@ class XaOutcomeTableTest {
     }
 
     private void put(int number, long completedMs) {
-        outcomes.put(xid(number), BranchOutcome.COMMITTED, completedMs, number);
+        outcomes.put(xid(number), BranchOutcome.COMMITTED, completedMs, 0, number);
     }
 
     private List<BranchXid> known(int count) {
@@ -66,7 +66,7 @@ class XaOutcomeTableTest {
 
     @Test
     void shouldKeepHeuristicOutcomesUntilRemoved() {
-        outcomes.put(xid(1), BranchOutcome.HEURISTICALLY_COMMITTED, 1, 1);
+        outcomes.put(xid(1), BranchOutcome.HEURISTICALLY_COMMITTED, 1, 0, 1);
         for (int i = 2; i <= 2 + LIMIT; i++) {
             put(i, i * RETENTION_MS);
         }
@@ -82,7 +82,7 @@ class XaOutcomeTableTest {
     void shouldEvictTheOldestEvenIfJournaledLast() {
         XaOutcomeTable recovered = new XaOutcomeTable(LIMIT, RETENTION_MS);
         for (int i = 2 * LIMIT; i > 0; i--) {
-            recovered.put(xid(i), BranchOutcome.COMMITTED, i, 100 - i);
+            recovered.put(xid(i), BranchOutcome.COMMITTED, i, 0, 100 - i);
         }
 
         recovered.finishRecovery(2 * LIMIT);

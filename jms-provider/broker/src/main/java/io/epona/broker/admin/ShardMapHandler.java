@@ -1,0 +1,119 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ShardConnections;
+import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardSets;
+
+/** Changes the shard map at an administrator's request. Event loop only. */
+public final class ShardMapHandler {
+    private final DestinationRegistry destinations;
+    private final ShardMembership shards;
+    private final EffectsSchemaVersions versions;
+    private final ShardConnections connections;
+    private final boolean isDurable;
+
+    public ShardMapHandler(
+            DestinationRegistry destinations,
+            EffectsSchemaVersions versions,
+            ShardConnections connections,
+            boolean isDurable) {
+        this.destinations = destinations;
+        this.shards = destinations.shards();
+        this.versions = versions;
+        this.connections = connections;
+        this.isDurable = isDurable;
+    }
+
+    /** Accepts the next version, or the current one again. */
+    public void set(AdminRequest request, int shard, String text) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        ShardMap map = request.get(() -> validate(shard, text));
+        if (!map.equals(shards.map())) {
+            destinations.setShardMap(shard, map);
+            request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
+            request.whenDurable(() -> {
+                shards.onDurable(map);
+                connections.announce();
+            });
+        }
+        request.doneWhenDurable();
+    }
+
+    /** Why this broker cannot be a shard; empty if it can. */
+    public String whyUnfit() {
+        if (!isDurable) {
+            return "a shard needs a data directory";
+        }
+        return versions.allows(ShardMembership.EFFECTS_VERSION)
+                ? ""
+                : "shards are not supported by all nodes, upgrade them first";
+    }
+
+    private ShardMap validate(int shard, String text) throws RequestRejectedException {
+        ShardMap map;
+        try {
+            map = ShardMap.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
+        }
+        ShardMap current = shards.map();
+        if (!whyUnfit().isEmpty()) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, whyUnfit());
+        } else if (current == null
+                && (shard == 0
+                        ? map.version() > 1
+                        : !map.addresses().containsKey(shard) || ShardSets.contains(map.shardsWithSlots(), shard))) {
+            throw wrongShard("broker has lost the data of this shard: shard=" + shard);
+        } else if (current != null && (current.id() != map.id() || shards.shard() != shard)) {
+            throw wrongShard("broker is another shard, or one of another deployment: shard=" + shard + " found="
+                    + shards.shard());
+        } else if (current != null && !current.equals(map) && map.version() != current.version() + 1) {
+            throw wrongShard("map was changed meanwhile, or a shard was restored without the others: shard=" + shard
+                    + " version=" + current.version() + " offered=" + map.version());
+        } else if (shard == 0
+                && map.moving() != null
+                && map.moving().phase() == MovePhase.FENCED
+                && !map.equals(current)) {
+            // Only where the move begins: a later rejection would leave it stuck.
+            checkPartitionable(map);
+        }
+        return map;
+    }
+
+    private static RequestRejectedException wrongShard(String text) {
+        return new RequestRejectedException(ErrorCode.WRONG_SHARD, text);
+    }
+
+    private void checkPartitionable(ShardMap map) throws RequestRejectedException {
+        for (MessageQueue queue : destinations.queues()) {
+            checkPartitionable(map, queue.name(), true, destinations.properties(queue.name(), false));
+        }
+        for (Topic topic : destinations.topics()) {
+            checkPartitionable(map, topic.name(), false, destinations.properties(topic.name(), true));
+        }
+    }
+
+    /** Rejects the properties that need all messages of a destination on one shard. */
+    static void checkPartitionable(ShardMap map, String name, boolean isQueue, DestinationProperties properties)
+            throws RequestRejectedException {
+        boolean needsOneShard =
+                properties.isExclusive() || !properties.lastValueKey().isEmpty();
+        if (map != null && needsOneShard && map.ruleFor(name, isQueue).isPartitioned()) {
+            throw new RequestRejectedException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "a partitioned destination cannot have this property: destination=" + name + " property="
+                            + (properties.isExclusive() ? "exclusive" : "lastValueKey"));
+        }
+    }
+}

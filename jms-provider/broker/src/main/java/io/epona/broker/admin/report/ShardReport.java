@@ -1,0 +1,51 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.admin.ShardMapHandler;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.session.ShardConnections;
+import java.util.List;
+
+/** Reports this broker as a shard, in one row. The map is empty if it is none. */
+public final class ShardReport implements Report {
+    private static final List<String> COLUMNS =
+            List.of("shard", "map", "unfit", "lastMessage", "messages", "inDoubt", "behind", "firstBehind");
+
+    private final BrokerState state;
+    private final ShardMapHandler maps;
+    private final ShardConnections connections;
+
+    public ShardReport(BrokerState state, ShardMapHandler maps, ShardConnections connections) {
+        this.state = state;
+        this.maps = maps;
+        this.connections = connections;
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public void fill(ReportPageBuilder page, String about, long after) {
+        ShardMembership shards = state.destinations().shards();
+        List<String> behind = connections.behind();
+        page.add(
+                (long) shards.shard(),
+                shards.durableMap() == null ? "" : shards.durableMap().toString(),
+                maps.whyUnfit(),
+                state.router().lastNumber(),
+                state.destinations()
+                        .queuesAndSubscriptions()
+                        .mapToLong(MessageQueue::messageCount)
+                        .sum(),
+                state.branches().all().stream()
+                        .filter(branch -> branch.shards() != 0)
+                        .count(),
+                (long) behind.size(),
+                behind.isEmpty() ? "" : behind.get(0));
+    }
+}

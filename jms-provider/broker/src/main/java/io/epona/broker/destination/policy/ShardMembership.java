@@ -1,0 +1,96 @@
+package io.epona.broker.destination.policy;
+
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.ShardMapSetDecoder;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.ShardMapRecordEncoder;
+import io.epona.protocol.Durability;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+
+/** Which shard of which deployment this broker is, if any, and the journal record of that. Event loop only. */
+public final class ShardMembership implements JournaledState {
+    /** The first effects version with shards. */
+    public static final int EFFECTS_VERSION = 12;
+
+    private ShardMap map;
+    private ShardMap durableMap;
+    private int shard;
+    private long recordedAt;
+
+    /** The map that the broker enforces; null if it is not a shard. */
+    public ShardMap map() {
+        return map;
+    }
+
+    /** The last map that a crash cannot undo, which alone clients may learn; null if there is none. */
+    public ShardMap durableMap() {
+        return durableMap;
+    }
+
+    /** This broker's number; 0 if it is not a shard. */
+    public int shard() {
+        return shard;
+    }
+
+    /** Changes the map and journals it. {@link #onDurable} must follow. */
+    public void set(int newShard, ShardMap newMap, JournalEffectWriter effects) {
+        shard = newShard;
+        map = newMap;
+        effects.require(Durability.FSYNC).run(() -> write(effects));
+        recordedAt = effects.lastPosition();
+    }
+
+    public void onDurable(ShardMap recorded) {
+        durableMap = recorded;
+    }
+
+    /** Whether a queue must not deliver, because the shards that its slots come from may still have earlier messages. */
+    boolean holdsDelivery(QueueName queue) {
+        ShardRule moving = map == null ? null : map.moving();
+        return moving != null
+                && moving.holdsDeliveryOn(shard)
+                && moving.concerns(queue.destination(), !queue.isTopic());
+    }
+
+    private void write(JournalEffectWriter effects) {
+        ShardMapRecordEncoder.write(effects, shard, map);
+    }
+
+    /**
+     * Applies an effect during recovery if it sets the map.
+     *
+     * @return false for any other effect
+     */
+    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
+        if (type != ShardMapSetDecoder.TEMPLATE_ID) {
+            return false;
+        }
+        ShardMapSetDecoder effect =
+                new ShardMapSetDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        shard = effect.shard();
+        map = ShardMap.parse(effect.text());
+        durableMap = map;
+        recordedAt = position;
+        return true;
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        return map == null ? List.of() : List.of(this::write);
+    }
+
+    @Override
+    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
+        if (map != null && recordedAt < position) {
+            write(effects);
+            recordedAt = effects.lastPosition();
+        }
+        return true;
+    }
+}

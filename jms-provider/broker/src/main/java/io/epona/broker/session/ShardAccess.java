@@ -1,0 +1,156 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.selector.MessageGroupReader;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.TransactionStatusCheckProtocol;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+
+/**
+ * Keeps one connection to what belongs on this shard. A client that routes may consume anything, and send to this shard's slots. Any other
+ * may use only destinations that are whole here, so that it never takes a part for the whole. Event loop only.
+ */
+public final class ShardAccess {
+    private final ShardMembership shards;
+    private final DestinationPolicyResolver policies;
+    private boolean isRouting;
+    private long appliedVersion;
+    /** Both null until the first message to a shard. */
+    private EncodedMessage encoded;
+
+    private MessageGroupReader groups;
+
+    ShardAccess(DestinationPolicyResolver policies) {
+        this.shards = policies.shards();
+        this.policies = policies;
+    }
+
+    public void setRouting(boolean routes) {
+        isRouting = routes;
+    }
+
+    public boolean isRouting() {
+        return isRouting;
+    }
+
+    /** Notes that the client sends by this version of the map, and has attached its consumers to all its shards. */
+    public void onMapApplied(long version) {
+        if (shards.map() != null) {
+            requireShard(shards, shards.map().id(), shards.shard(), version);
+            appliedVersion = version;
+        }
+    }
+
+    /** Whether the client has yet to apply the current map. */
+    boolean isBehind() {
+        return isRouting
+                && shards.map() != null
+                && appliedVersion < shards.map().version();
+    }
+
+    /** Ends the link of a client whose map names this broker as a shard that it is not. */
+    public static void requireShard(ShardMembership shards, long mapId, int shard, long version) {
+        ShardMap map = shards.map();
+        String problem = null;
+        if (map == null) {
+            problem = "broker is not a shard: its data directory is new, or it has not joined yet";
+        } else if (map.id() != mapId) {
+            problem = "broker is a shard of another deployment";
+        } else if (shards.shard() != shard) {
+            problem = "broker is another shard: found=" + shards.shard();
+        } else if (map.version() + 1 < version) {
+            problem =
+                    "shard has missed changes of the map, probably because it was restored without the others: version="
+                            + map.version() + " current=" + version;
+        }
+        if (problem != null) {
+            throw new ProtocolViolationException(ErrorCode.WRONG_SHARD, problem + " shard=" + shard);
+        }
+    }
+
+    /** Whether this shard accepts a message from the session with this producer id. A malformed one is rejected elsewhere. */
+    boolean accepts(StoredMessage message, long producerId) {
+        if (shards.map() == null || !read(message)) {
+            return true;
+        }
+        ShardRule rule = shards.map().ruleFor(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+        if (!isRouting || Integer.bitCount(rule.shards()) == 1) {
+            return rule.shards() == ShardSets.of(shards.shard());
+        }
+        long group = groups.groupOf(encoded);
+        if (group != MessageGroupKey.NONE) {
+            return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
+        }
+        return rule.isUnordered()
+                ? rule.hasSlotsOn(shards.shard())
+                : rule.owner(ShardRule.slotOfProducer(producerId)) == shards.shard();
+    }
+
+    private boolean read(StoredMessage message) {
+        if (encoded == null) {
+            encoded = new EncodedMessage();
+            groups = new MessageGroupReader();
+        }
+        return encoded.wrap(message.buffer(), message.offset(), message.length()) && encoded.isWellFormed();
+    }
+
+    /** Rejects a message that this shard does not {@linkplain #accepts accept}. */
+    void checkSend(StoredMessage message, long producerId) throws RequestRejectedException {
+        if (!accepts(message, producerId)) {
+            String name = encoded.text(MessagePart.DESTINATION);
+            int owners = shards.map().ruleFor(name, encoded.isForQueue()).shards();
+            throw isRouting
+                    ? new RequestRejectedException(
+                            ErrorCode.WRONG_SHARD,
+                            "key has moved to another shard while the message was in transit, send it again: destination="
+                                    + name + " shard=" + shards.shard())
+                    : notWhole(name, owners);
+        }
+    }
+
+    /** Whether the client would see all messages of a destination. */
+    boolean mayRead(String name, boolean isQueue) {
+        return isRouting || shards.map() == null || shardsWithMessages(name, isQueue) == ShardSets.of(shards.shard());
+    }
+
+    /** Rejects the use of a destination that the client {@linkplain #mayRead would not see whole}. */
+    public void checkRead(String name, boolean isQueue) throws RequestRejectedException {
+        if (!mayRead(name, isQueue)) {
+            throw notWhole(name, shardsWithMessages(name, isQueue));
+        }
+    }
+
+    /** Dead letters and check requests stay on the shard where they arise. */
+    private int shardsWithMessages(String name, boolean isQueue) {
+        boolean isLocal = isQueue
+                && (policies.isForDeadLetters(name) || name.startsWith(TransactionStatusCheckProtocol.queueOf("")));
+        return isLocal ? shards.map().shards() : shards.map().shardsOf(name, isQueue);
+    }
+
+    /** The code is one that released clients know. */
+    private RequestRejectedException notWhole(String name, int owners) {
+        String problem = Integer.bitCount(owners) == 1
+                ? "destination is on another shard; connect there, or use a client that routes: "
+                : "destination is on several shards, which needs a client that routes: ";
+        return new RequestRejectedException(
+                ErrorCode.NOT_SUPPORTED, problem + shards.map().describe(owners) + " destination=" + name);
+    }
+
+    /** Whether another shard decides if the destination exists. A consumer that routes attaches to all, and so needs it here too. */
+    boolean isHomeElsewhere(String name, boolean isQueue) {
+        return isRouting
+                && shards.map() != null
+                && !TemporaryDestinations.isTemporary(name)
+                && shards.map().ruleFor(name, isQueue).home() != shards.shard();
+    }
+}

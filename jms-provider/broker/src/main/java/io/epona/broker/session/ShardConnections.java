@@ -1,0 +1,72 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.BranchResolution;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** What a shard does with its connections: announces the map to them, and sends through them to other shards. Event loop only. */
+public final class ShardConnections {
+    private final ConnectionRegistry connections;
+    private final ShardMembership shards;
+    private final BrokerFrameEncoder frames;
+    private int lastRelay;
+
+    public ShardConnections(ConnectionRegistry connections, ShardMembership shards, BrokerFrameEncoder frames) {
+        this.connections = connections;
+        this.shards = shards;
+        this.frames = frames;
+    }
+
+    /** Sends the map to clients that route. Others learn by an error what they may no longer use. */
+    public void announce() {
+        for (BrokerConnection connection : List.copyOf(connections.from(0))) {
+            ShardAccess access = connection.authorizer().shards();
+            if (access.isRouting()) {
+                connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
+            } else if (connection
+                    .consumers()
+                    .dropAll(queue -> !access.mayRead(
+                            queue.fullName().destination(), !queue.fullName().isTopic()))) {
+                // Released clients reconnect after this code, and are then told why their consumer is rejected.
+                connections.disconnect(
+                        connection, ErrorCode.DESTINATION_DELETED, "a destination has moved to another shard");
+            } else {
+                connection.sessions().forEach(session -> session.sendPipeline().requireConfirmations());
+            }
+        }
+    }
+
+    /** Sends a message to another shard, through the next client that routes, since the last one may be unable to reach that shard. */
+    public void relay(BranchResolution resolution) {
+        Stream.concat(connections.from(lastRelay + 1).stream(), connections.from(0).stream())
+                .filter(connection -> connection.clientSocket() != null
+                        && connection.authorizer().shards().isRouting())
+                .findFirst()
+                .ifPresent(connection -> {
+                    lastRelay = connection.number();
+                    frames.resolveBranch(connection.clientSocket(), resolution);
+                });
+    }
+
+    /** Describes the connections that have yet to apply the current map. */
+    public List<String> behind() {
+        return describe(connection -> connection.authorizer().shards().isBehind());
+    }
+
+    /** Describes the connections with an open transaction that began to send when the last message had at most this number. */
+    public List<String> sendingSince(long messageNumber) {
+        return describe(connection -> connection.sessions().stream()
+                .anyMatch(session -> session.transaction().sendingAfter() <= messageNumber));
+    }
+
+    private List<String> describe(Predicate<BrokerConnection> isMeant) {
+        return connections.from(0).stream()
+                .filter(isMeant)
+                .map(connection -> "connection=" + connection.id() + " address=" + connection.address())
+                .toList();
+    }
+}

@@ -1,0 +1,131 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.link.AdminRequestSender.DestinationCounts;
+import io.epona.jms.link.AdminRequestSender.ListingRow;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.DestinationKind;
+import jakarta.jms.JMSException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Reads listings and reports from all shards, and presents them as those of one broker. Thread-safe; methods block. */
+final class MergedListings {
+    /** The reports with a row for each destination or subscription, and the columns that identify it. */
+    private static final Map<String, List<String>> KEYS = Map.of(
+            "destinations",
+            List.of("destination"),
+            "subscriptions",
+            List.of("clientId", "subscription"),
+            "subscription",
+            List.of("clientId", "subscription"),
+            "browsableQueue",
+            List.of());
+
+    /** The reports whose rows each belong to one shard. All that are in neither set describe the broker that the URI has led to. */
+    private static final Set<String> CONCATENATED = Set.of(
+            "connections",
+            "connection",
+            "consumers",
+            "slowConsumers",
+            "schedules",
+            "scheduleMessage",
+            "delayedMessages",
+            "pastMessages",
+            "messageTrace");
+
+    /** Consumers and subscriptions are on every shard, and limits apply to each. */
+    private static final Set<String> NOT_ADDED =
+            Set.of("consumers", "subscriptions", "oldestMs", "maxMessages", "maxBytes", "maxAgeMs");
+
+    private static final Set<String> MISSING = Set.of(
+            ErrorCode.NO_SUCH_DESTINATION.label(), ErrorCode.NO_SUCH_SUBSCRIPTION.label(), ErrorCode.CLOSED.label());
+
+    private final ShardFanOut shards;
+
+    private interface Listing {
+        void read(AdminRequests shard, Consumer<ListingRow> rows) throws JMSException;
+    }
+
+    MergedListings(ShardFanOut shards) {
+        this.shards = shards;
+    }
+
+    void destinations(DestinationKind kind, String pattern, Consumer<ListingRow> consumer) throws JMSException {
+        merge((shard, rows) -> shard.listDestinations(kind, pattern, rows), consumer);
+    }
+
+    void subscriptions(String topic, Consumer<ListingRow> consumer) throws JMSException {
+        merge((shard, rows) -> shard.listSubscriptions(topic, rows), consumer);
+    }
+
+    private void merge(Listing listing, Consumer<ListingRow> consumer) throws JMSException {
+        if (shards.isSingle()) {
+            listing.read(shards.entry(), consumer);
+            return;
+        }
+        Map<ListingRow, ListingRow> merged = new TreeMap<>(Comparator.comparing(ListingRow::kind)
+                .thenComparing(ListingRow::clientId)
+                .thenComparing(ListingRow::name));
+        ShardFanOut.wherePresent(shards.readable(), shard -> {
+            listing.read(shard, row -> merged.merge(row, row, MergedListings::add));
+            return shard;
+        });
+        merged.values().forEach(consumer);
+    }
+
+    private static ListingRow add(ListingRow row, ListingRow other) {
+        DestinationCounts a = row.counts();
+        DestinationCounts b = other.counts();
+        DestinationCounts sum = new DestinationCounts(
+                a.messages() + b.messages(),
+                a.inFlight() + b.inFlight(),
+                a.delayed() + b.delayed(),
+                a.bytes() + b.bytes(),
+                Math.max(a.consumers(), b.consumers()),
+                Math.max(a.subscriptions(), b.subscriptions()));
+        return new ListingRow(
+                row.kind(),
+                row.name(),
+                row.clientId(),
+                sum,
+                row.properties().isEmpty() ? other.properties() : row.properties());
+    }
+
+    void report(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
+        List<String> key = KEYS.get(report);
+        if (shards.isSingle() || key == null && !CONCATENATED.contains(report)) {
+            shards.entry().report(report, about, consumer);
+            return;
+        }
+        Map<List<Object>, Map<String, Object>> merged = new LinkedHashMap<>();
+        Set<String> missing = report.equals("scheduleMessage") ? Set.of(ErrorCode.ILLEGAL_STATE.label()) : MISSING;
+        ShardFanOut.wherePresent(shards.readable(), missing, shard -> {
+            shard.report(report, about, row -> {
+                Map<String, Object> copy = new LinkedHashMap<>(row);
+                if (key == null) {
+                    copy.put("shard", (long) shard.shard());
+                    consumer.accept(copy);
+                } else {
+                    merged.merge(key.stream().map(row::get).toList(), copy, MergedListings::add);
+                }
+            });
+            return shard;
+        });
+        merged.values().forEach(consumer);
+    }
+
+    private static Map<String, Object> add(Map<String, Object> row, Map<String, Object> other) {
+        row.replaceAll((column, value) -> {
+            if (value instanceof Long number && other.get(column) instanceof Long more) {
+                return NOT_ADDED.contains(column) ? Math.max(number, more) : number + more;
+            }
+            return value.equals(false) || value.equals("") ? other.getOrDefault(column, value) : value;
+        });
+        return row;
+    }
+}

@@ -1,0 +1,216 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it needs is in the map,
+ * so any client can continue where another has stopped. For one thread; methods block.
+ */
+final class ShardMapEditor {
+    /** How long senders wait at the fence for a connection that does not confirm it. That one's sends are then rejected. */
+    private static final long FENCE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_POLL_MS = 200;
+    private static final int REPORTED_BLOCKERS = 3;
+
+    private final ShardFanOut shards;
+    private final SessionLock lock;
+    private final MoveOptions options;
+
+    /** Describes what is being waited for; empty once there is nothing. */
+    interface Blockers {
+        List<String> find() throws JMSException;
+    }
+
+    ShardMapEditor(ShardFanOut shards, SessionLock lock, MoveOptions options) {
+        this.shards = shards;
+        this.lock = lock;
+        this.options = options;
+    }
+
+    /** Reports an invalid address, pattern or map like a broker's rejection. */
+    static <T> T valid(Supplier<T> value) throws JMSException {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, e.getMessage(), e);
+        }
+    }
+
+    /** Gives all shards the map of shard 0, finishes its move, and returns the resulting map. */
+    ShardMap resume() throws JMSException {
+        ShardMap map = ShardState.read(shards.on(0)).map();
+        if (map == null) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "broker has no shards, add one first with epona shards add");
+        }
+        publish(map);
+        return finishMove(map);
+    }
+
+    /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
+    void publish(ShardMap map) throws JMSException {
+        shards.on(0).setShardMap(0, map);
+        long startNs = lock.nowNs();
+        // A shard that has just joined, or whose leader is being elected, is reachable shortly.
+        await("shards are unreachable", () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : unreachable(map));
+        shards.change(shard -> {
+            if (shard.shard() != 0) {
+                shard.setShardMap(shard.shard(), map);
+            }
+        });
+    }
+
+    private List<String> unreachable(ShardMap map) {
+        return map.addresses().keySet().stream()
+                .filter(shard -> !shards.isReachable(shard))
+                .map(shard -> "unreachable " + map.describe(ShardSets.of(shard)))
+                .toList();
+    }
+
+    /** Changes a rule, and returns the map after its move. */
+    ShardMap move(ShardMap map, ShardRule rule) throws JMSException {
+        ShardMap next = valid(() -> map.with(rule));
+        if (rule.phase() != MovePhase.NONE) {
+            checkSchedules(rule);
+            if (!options.isForced()) {
+                // Their non-durable subscribers would miss what the targets accept.
+                await("connections have not reached all shards", this::behind);
+            }
+            new DefinitionCopier(shards.all(), rule::concerns).copyTo(shards.all());
+        }
+        publish(next);
+        return finishMove(next);
+    }
+
+    /** A schedule sends on its own shard. */
+    private void checkSchedules(ShardRule rule) throws JMSException {
+        for (int shard : ShardSets.list(rule.shards() & ~rule.finalShards())) {
+            for (Map<String, Object> schedule : shards.on(shard).rows("schedules", "")) {
+                EponaDestination destination = EponaDestination.parse((String) schedule.get("destination"));
+                if (rule.concerns(destination.name(), destination.isQueue())) {
+                    throw JmsExceptionFactory.of(
+                            ErrorCode.ILLEGAL_STATE,
+                            "a schedule cannot move, delete it and create it again afterwards: name="
+                                    + schedule.get("name") + " shard=" + shard);
+                }
+            }
+        }
+    }
+
+    private ShardMap finishMove(ShardMap start) throws JMSException {
+        ShardMap map = start;
+        for (ShardRule rule = map.moving(); rule != null; rule = map.moving()) {
+            options.progress()
+                    .accept("moving " + rule.destinations() + " to shards " + ShardSets.list(rule.finalShards()) + ": "
+                            + rule.phase().name().toLowerCase(Locale.ROOT));
+            if (rule.phase() == MovePhase.FENCED) {
+                long startNs = lock.nowNs();
+                await(
+                        "connections may still be sending",
+                        () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : behind());
+            } else if (rule.phase() == MovePhase.ASSIGNED && !options.isForced()) {
+                for (int source : ShardSets.list(rule.sources())) {
+                    awaitDrained(shards.on(source));
+                }
+            }
+            map = map.with(rule.advance());
+            publish(map);
+        }
+        return map;
+    }
+
+    /** A transaction that has sent before the slots were closed numbers its messages when it commits. */
+    private void awaitDrained(AdminRequests source) throws JMSException {
+        String what = "shard " + source.shard() + " has earlier messages";
+        String closedAt = Long.toString(ShardState.read(source).lastMessage());
+        await(
+                what,
+                () -> ShardState.backlog(source, closedAt).stream()
+                        .filter(line -> line.startsWith("transaction"))
+                        .toList());
+        String committedAt = Long.toString(ShardState.read(source).lastMessage());
+        await(
+                what,
+                () -> ShardState.backlog(source, committedAt).stream()
+                        .filter(line -> line.startsWith("backlog"))
+                        .toList());
+    }
+
+    private List<String> behind() throws JMSException {
+        List<String> lines = new ArrayList<>();
+        for (AdminRequests shard : shards.all()) {
+            ShardState state = ShardState.read(shard);
+            if (state.behind() > 0) {
+                lines.add(
+                        "shard=" + shard.shard() + " connections=" + state.behind() + " first: " + state.firstBehind());
+            }
+        }
+        return lines;
+    }
+
+    /** What a move would wait for if it were resumed now. */
+    List<String> blockers(ShardMap map) throws JMSException {
+        ShardRule rule = map.moving();
+        if (rule == null) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>(unreachable(map));
+        for (int source : ShardSets.list(rule.phase() == MovePhase.ASSIGNED ? rule.sources() : 0)) {
+            if (shards.isReachable(source)) {
+                AdminRequests shard = shards.on(source);
+                ShardState.backlog(shard, Long.toString(ShardState.read(shard).lastMessage()))
+                        .forEach(line -> lines.add("shard=" + source + " " + line));
+            }
+        }
+        return lines;
+    }
+
+    /** Polls until nothing blocks, and reports what does. */
+    void await(String what, Blockers blockers) throws JMSException {
+        long startNs = lock.nowNs();
+        long reportedNs = startNs;
+        long pollMs = 1;
+        for (List<String> found = blockers.find(); !found.isEmpty(); found = blockers.find()) {
+            String text = what + ": " + String.join("; ", found.subList(0, Math.min(found.size(), REPORTED_BLOCKERS)))
+                    + (found.size() > REPORTED_BLOCKERS ? "; and more" : "");
+            if (Thread.currentThread().isInterrupted()) {
+                throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while " + text);
+            } else if (!options.timeout().isZero()
+                    && lock.nowNs() - startNs >= options.timeout().toNanos()) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.ILLEGAL_STATE, "blocked, repeat the command to continue: " + text);
+            } else if (lock.nowNs() - reportedNs >= REPORT_NS) {
+                reportedNs = lock.nowNs();
+                options.progress().accept("waiting, " + text);
+            }
+            pause(pollMs);
+            pollMs = Math.min(MAX_POLL_MS, 2 * pollMs);
+        }
+    }
+
+    private void pause(long ms) throws JMSException {
+        lock.lock();
+        try {
+            lock.pollArrival(lock::isFailedOrClosed, ms);
+            lock.checkAlive();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedSession;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/**
+ * Adds and drains the shards of a deployment, and places destinations on them. A change needs all shards and the permission to administer
+ * the broker. It blocks until it is complete, and first finishes a move that was interrupted. If it fails, nothing is lost, and repeating
+ * it continues where it stopped. Thread-safe, like {@link EponaAdmin}.
+ */
+public final class Shards {
+    private final ShardedConnection connection;
+    private final ShardedSession session;
+    private final ShardFanOut shards;
+
+    Shards(ShardedConnection connection, ShardedSession session, ShardFanOut shards) {
+        this.connection = connection;
+        this.session = session;
+        this.shards = shards;
+    }
+
+    /** The URI of each shard, by number; empty for a broker without shards. Does not block. */
+    public SortedMap<Integer, String> addresses() {
+        return shards.map() == null
+                ? Collections.emptySortedMap()
+                : shards.map().addresses();
+    }
+
+    /** Whether this connection's link to a shard is established. Does not block. */
+    public boolean isReachable(int shard) {
+        return shards.isReachable(shard);
+    }
+
+    /** Like {@link EponaAdmin#forEachRow}, for one shard's own report. */
+    public void forEachRow(int shard, String report, String about, Consumer<Map<String, Object>> consumer)
+            throws JMSException {
+        shards.on(shard).report(report, about, consumer);
+    }
+
+    /** Reads the status of the reachable shards. */
+    public ShardStatus status() throws JMSException {
+        ShardMap map = shards.map();
+        List<ShardStatus.Shard> rows = new ArrayList<>();
+        for (Map.Entry<Integer, String> each : (map == null ? Map.of(0, "") : map.addresses()).entrySet()) {
+            ShardState state = isReachable(each.getKey()) ? ShardState.read(shards.on(each.getKey())) : null;
+            rows.add(
+                    state == null
+                            ? new ShardStatus.Shard(each.getKey(), each.getValue(), false, 0, 0, 0)
+                            : new ShardStatus.Shard(
+                                    each.getKey(),
+                                    each.getValue(),
+                                    true,
+                                    state.map() == null ? 0 : state.map().version(),
+                                    state.messages(),
+                                    state.inDoubt()));
+        }
+        if (map == null) {
+            return new ShardStatus(0, rows, List.of(), List.of());
+        }
+        List<ShardStatus.Rule> rules = map.rules().stream()
+                .map(rule -> new ShardStatus.Rule(
+                        rule.destinations(),
+                        ShardSets.list(rule.finalShards()),
+                        rule.isUnordered(),
+                        rule.phase() == MovePhase.NONE
+                                ? ""
+                                : rule.phase().name().toLowerCase(Locale.ROOT)))
+                .toList();
+        return new ShardStatus(
+                map.version(),
+                rows,
+                rules,
+                new ShardMapEditor(shards, session.lock(), MoveOptions.DEFAULT).blockers(map));
+    }
+
+    /**
+     * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It has no slots until a {@link #move}. If
+     * there are no shards yet, the broker that this connection's URI names becomes shard 0, under that address.
+     *
+     * @param address the URI under which all clients reach it, without options
+     * @return its number; that of an existing shard if it has this address
+     */
+    public int add(String address, MoveOptions options) throws JMSException {
+        String canonical = ShardMapEditor.valid(() -> EponaUri.parse(address).address());
+        if (canonical == null || address.contains("?") || shards.map() == null && connection.address() == null) {
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
+        }
+        ShardMapEditor editor = new ShardMapEditor(shards, session.lock(), options);
+        ShardState first = ShardState.read(shards.on(0));
+        ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
+        int shard = current.addresses().entrySet().stream()
+                .filter(each -> each.getValue().equals(canonical))
+                .mapToInt(Map.Entry::getKey)
+                .findFirst()
+                .orElse(-1);
+        if (shard == 0) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "this is the address of shard 0: address=" + canonical);
+        }
+        ResumableConnection link = connection.connectTo(canonical);
+        try {
+            link.handshake("");
+            AdminRequests joiner = new AdminRequests(link.openSession(false));
+            if (shard < 0) {
+                first.requireFit(current.addresses().get(0));
+                shard = join(editor, current, first.map() == null, joiner, canonical);
+            } else {
+                joiner.setShardMap(shard, current);
+            }
+        } finally {
+            link.close();
+        }
+        editor.resume();
+        return shard;
+    }
+
+    private int join(ShardMapEditor editor, ShardMap known, boolean isFirst, AdminRequests joiner, String address)
+            throws JMSException {
+        ShardMapEditor.valid(() -> known.withShard(address));
+        ShardState state = ShardState.read(joiner);
+        state.requireFit(address);
+        List<String> content = ShardState.backlog(joiner, "");
+        if (state.map() != null || !content.isEmpty()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "a new shard needs a new data directory: address=" + address
+                            + (state.map() == null ? " has=\"" + content.get(0) + '"' : " isShard=" + state.shard()));
+        } else if (isFirst) {
+            shards.on(0).setShardMap(0, known);
+            // One broker under two addresses would be shard 0 and lack shard 1 for good.
+            if (ShardState.read(joiner).map() != null) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.ILLEGAL_STATE, "this is another address of shard 0: address=" + address);
+            }
+        }
+        ShardMap current = editor.resume();
+        new DefinitionCopier(shards.all(), (name, isQueue) -> true).copyTo(List.of(joiner));
+        ShardMap next = ShardMapEditor.valid(() -> current.withShard(address));
+        shards.on(0).setShardMap(0, next);
+        joiner.setShardMap(current.nextShard(), next);
+        return current.nextShard();
+    }
+
+    /**
+     * Places destinations on one shard, or partitions them evenly over several. New messages go there at once. Stored ones are consumed
+     * where they are, and the shards that gain slots deliver these destinations again once that is done, which keeps each group in order.
+     *
+     * @param destinations {@code queue://pattern} or {@code topic://pattern}; it must equal that of a rule, or overlap with none
+     * @param isUnordered whether a session's messages without a group are spread over the shards, which gives up their order
+     */
+    public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
+            throws JMSException {
+        ShardMapEditor editor = new ShardMapEditor(shards, session.lock(), options);
+        ShardMap map = editor.resume();
+        if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "no such shard: wanted=" + targets + " shards="
+                            + map.addresses().keySet());
+        }
+        ShardRule unplaced = ShardMapEditor.valid(() -> ShardRule.onFirstShard(destinations));
+        ShardRule rule = map.rules().stream()
+                .filter(each -> each.destinations().equals(destinations))
+                .findFirst()
+                .orElse(unplaced);
+        editor.move(map, rule.moveTo(ShardSets.of(targets), isUnordered));
+    }
+
+    /** Finishes a change that was interrupted, if there is one. */
+    public void resume(MoveOptions options) throws JMSException {
+        new ShardMapEditor(shards, session.lock(), options).resume();
+    }
+
+    /**
+     * Moves a shard's slots to the other shards of each rule, or to shard 0, waits until it is empty, and removes it. It can then be
+     * stopped. Not even a forced drain removes a shard that has messages.
+     */
+    public void drain(int shard, MoveOptions options) throws JMSException {
+        ShardMapEditor editor = new ShardMapEditor(shards, session.lock(), options);
+        ShardMap map = editor.resume();
+        if (shard == 0 || !map.addresses().containsKey(shard)) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    (shard == 0 ? "shard 0 cannot be removed" : "no such shard") + ": shard=" + shard + " shards="
+                            + map.addresses().keySet());
+        }
+        for (ShardRule rule : map.rules()) {
+            if (ShardSets.contains(rule.shards(), shard)) {
+                int others = rule.shards() & ~ShardSets.of(shard);
+                map = editor.move(map, rule.moveTo(others == 0 ? ShardSets.of(0) : others, rule.isUnordered()));
+            }
+        }
+        AdminRequests drained = shards.on(shard);
+        editor.await("shard " + shard + " is not empty", () -> ShardState.backlog(drained, ""));
+        ShardMap next = map.withoutShard(shard);
+        editor.publish(next);
+        ResumableConnection link = connection.connectTo(map.addresses().get(shard));
+        try {
+            // It then sends the clients that still name it to the others.
+            link.handshake("");
+            new AdminRequests(link.openSession(false)).setShardMap(shard, next);
+        } finally {
+            link.close();
+        }
+        options.progress().accept("shard " + shard + " is removed");
+    }
+}

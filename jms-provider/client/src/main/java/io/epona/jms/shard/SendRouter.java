@@ -1,0 +1,89 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.GroupHash;
+import io.epona.protocol.shard.ShardRule;
+import jakarta.jms.JMSException;
+
+/** Chooses the shard for each message of a session. Guarded by the session lock. */
+final class SendRouter {
+    /** How many unordered messages in a row go to one shard, so that they form batches. */
+    private static final int RUN_LENGTH = 64;
+
+    private final SessionShards shards;
+    private final int timeoutMs;
+    private final int producerSlot;
+    /** The slot of unordered messages, and how many more get it. */
+    private int unorderedSlot;
+
+    private int remainingCount = RUN_LENGTH;
+
+    SendRouter(SessionShards shards, int timeoutMs) {
+        this.shards = shards;
+        this.timeoutMs = timeoutMs;
+        this.producerSlot = ShardRule.slotOfProducer(shards.first().producerId());
+        this.unorderedSlot = producerSlot;
+    }
+
+    /**
+     * Blocks while the message's slot is fenced.
+     *
+     * @param group the message's {@code JMSXGroupID}; null for none
+     */
+    ClientSession route(EponaDestination destination, String group) throws JMSException {
+        if (shards.map() == null) {
+            return shards.first();
+        }
+        int shard = shardOf(destination, group);
+        if (shard == ShardRule.FENCED) {
+            shards.lock()
+                    .await(
+                            () -> shardOf(destination, group) != ShardRule.FENCED,
+                            new SessionLock.Wait(
+                                    timeoutMs,
+                                    ErrorCode.SEND_TIMED_OUT,
+                                    null,
+                                    () -> "key is moving to another shard, see epona shards status: destination="
+                                            + destination.name()));
+            return route(destination, group);
+        }
+        return shards.find(shard);
+    }
+
+    private int shardOf(EponaDestination destination, String group) {
+        ShardRule rule = shards.map().ruleFor(destination.name(), destination.isQueue());
+        if (Integer.bitCount(rule.shards()) == 1) {
+            return rule.home();
+        } else if (group != null && !group.isEmpty()) {
+            return rule.route(ShardRule.slotOfGroup(GroupHash.of(group)));
+        }
+        return rule.route(rule.isUnordered() ? unorderedSlot(rule) : producerSlot);
+    }
+
+    /** A transaction stays on one shard if it can, since its commit is then cheaper. */
+    private int unorderedSlot(ShardRule rule) {
+        int shard = rule.route(unorderedSlot);
+        if (isUsable(shard)
+                && (remainingCount-- > 0
+                        || shards.isTransacted()
+                                && shards.find(shard).transactions().hasWork())) {
+            return unorderedSlot;
+        }
+        remainingCount = RUN_LENGTH;
+        for (int i = 0; i < ShardRule.SLOTS; i++) {
+            // An odd step reaches all slots, and this one spreads consecutive runs over them.
+            unorderedSlot = (unorderedSlot + ShardRule.SLOTS * 5 / 8 - 1) % ShardRule.SLOTS;
+            if (isUsable(rule.route(unorderedSlot))) {
+                break;
+            }
+        }
+        return unorderedSlot;
+    }
+
+    private boolean isUsable(int shard) {
+        return shard != ShardRule.FENCED && shards.find(shard).lock().isOnLink();
+    }
+}

@@ -1,0 +1,161 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.xa.BranchPlacements;
+import io.epona.jms.xa.MultiShardBranch;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.XaResponse;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.BranchVerb;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Prepares or completes an XA branch on the shards where it has work or, if this process does not know them, on all. Holds no lock; blocks
+ * like {@link SessionXaBranches#complete}.
+ */
+final class ShardedBranchCompleter {
+    private final SessionShards shards;
+    private final SharedClientResources resources;
+
+    ShardedBranchCompleter(SessionShards shards, SharedClientResources resources) {
+        this.shards = shards;
+        this.resources = resources;
+    }
+
+    int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
+        BranchPlacements.Placement placement = resources.placements().find(xid);
+        if (placement == null) {
+            return completeUnknown(verb, xid);
+        }
+        try {
+            int result = complete(verb, placement);
+            if (verb != BranchVerb.PREPARE || result == XAResource.XA_RDONLY) {
+                resources
+                        .placements()
+                        .remove(
+                                placement,
+                                verb == BranchVerb.PREPARE
+                                        || verb == BranchVerb.COMMIT
+                                        || verb == BranchVerb.COMMIT_ONE_PHASE);
+            }
+            return result;
+        } catch (XAException e) {
+            if (e.errorCode > XAException.XA_RETRY || e.errorCode == XAException.XAER_NOTA) {
+                resources.placements().remove(placement, e.errorCode == XAException.XA_HEURCOM);
+            }
+            throw e;
+        }
+    }
+
+    private int completeUnknown(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
+        if (shards.all().size() == 1) {
+            return shards.first().branches().complete(verb, xid);
+        } else if (verb == BranchVerb.PREPARE) {
+            throw XaResponse.failure(
+                    XAException.XAER_NOTA,
+                    "only a process that takes part in a branch can prepare it on shards: xid=" + xid);
+        }
+        int all = ShardSets.of(shards.all().stream().map(ClientSession::shard).toList());
+        // A one-phase commit would commit each shard's work by itself. The other kind only repeats an outcome.
+        new MultiShardBranch(xid, sessionsOn(all, xid))
+                .decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
+        return XAResource.XA_OK;
+    }
+
+    private int complete(BranchVerb verb, BranchPlacements.Placement placement) throws JMSException, XAException {
+        BranchXid xid = placement.xid();
+        if (shards.map() == null && placement.shards() == ShardSets.of(0) && placement.rollbackReason() == null) {
+            return shards.first().branches().complete(verb, xid);
+        }
+        SortedMap<Integer, SessionXaBranches> sessions = sessionsOn(placement.shards(), xid);
+        MultiShardBranch branch = new MultiShardBranch(xid, sessions);
+        boolean isFirstPhase = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
+        if (placement.isPreparedAcrossShards()) {
+            return continueCommit(verb, placement, sessions);
+        } else if (placement.isAssociated() && isFirstPhase) {
+            throw XaResponse.failure(
+                    XAException.XAER_PROTO, "a session is still associated with the branch: xid=" + xid);
+        } else if (isFirstPhase) {
+            checkCommittable(placement, sessions, branch);
+        } else if (verb == BranchVerb.ROLLBACK) {
+            placement.markRollbackOnly("branch was rolled back");
+        }
+        if (sessions.isEmpty()) {
+            return verb == BranchVerb.PREPARE ? XAResource.XA_RDONLY : XAResource.XA_OK;
+        } else if (sessions.size() == 1) {
+            return sessions.get(sessions.firstKey()).complete(verb, xid);
+        } else if (verb == BranchVerb.PREPARE) {
+            placement.retain(branch.prepareForManager());
+            return placement.shards() == 0 ? XAResource.XA_RDONLY : XAResource.XA_OK;
+        } else if (verb == BranchVerb.COMMIT_ONE_PHASE) {
+            branch.prepare();
+            placement.onPreparedAcrossShards();
+            branch.commit();
+        } else {
+            branch.decide(verb);
+        }
+        return XAResource.XA_OK;
+    }
+
+    /** A shard on which no session takes part any more may lack some of the branch's work. */
+    private void checkCommittable(
+            BranchPlacements.Placement placement,
+            SortedMap<Integer, SessionXaBranches> sessions,
+            MultiShardBranch branch)
+            throws XAException {
+        boolean isIncomplete = sessions.size() != Integer.bitCount(placement.shards())
+                || sessions.size() > 1
+                        && sessions.keySet().stream()
+                                .anyMatch(shard -> resources
+                                        .participants(shard)
+                                        .of(placement.xid())
+                                        .isEmpty());
+        if (isIncomplete || placement.rollbackReason() != null) {
+            branch.rollBack();
+            XaResponse.rolledBack(
+                            XAException.XA_RBROLLBACK,
+                            isIncomplete
+                                    ? "work on a shard is lost: xid=" + placement.xid()
+                                    : placement.rollbackReason())
+                    .check();
+        }
+    }
+
+    /** The commit may have reached the coordinator, so even a rollback can only ask for the outcome. */
+    private int continueCommit(
+            BranchVerb verb, BranchPlacements.Placement placement, SortedMap<Integer, SessionXaBranches> sessions)
+            throws JMSException, XAException {
+        if (sessions.size() != Integer.bitCount(placement.shards())) {
+            // A shard is removed only after its transactions have been resolved.
+            new MultiShardBranch(placement.xid(), sessions).forget(false);
+            XaResponse.hazard(placement.xid()).check();
+        }
+        new MultiShardBranch(placement.xid(), sessions).commit();
+        if (verb == BranchVerb.ROLLBACK) {
+            throw XaResponse.failure(XAException.XA_HEURCOM, "branch was committed: xid=" + placement.xid());
+        }
+        return XAResource.XA_OK;
+    }
+
+    /** Leaves out shards that were removed. */
+    private SortedMap<Integer, SessionXaBranches> sessionsOn(int set, BranchXid xid) {
+        SortedMap<Integer, SessionXaBranches> sessions = new TreeMap<>();
+        for (int shard : ShardSets.list(set)) {
+            List<SessionXaBranches> participants = resources.participants(shard).of(xid);
+            ClientSession own = shards.find(shard);
+            if (own != null && (participants.isEmpty() || participants.contains(own.branches()))) {
+                sessions.put(shard, own.branches());
+            } else if (!participants.isEmpty()) {
+                sessions.put(shard, participants.get(0));
+            }
+        }
+        return sessions;
+    }
+}

@@ -1,0 +1,341 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.ShardListener;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.link.TemporaryDestinationRegistry;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.ShardMap;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The links of one connection: first to the broker that the URI names, then to each shard in its map. One that is down does not hold up
+ * the others. The connection fails when any link fails permanently, or all are overdue. Any thread; blocking methods are marked.
+ */
+public final class ShardedConnection {
+    private final BrokerUriAndCredentials target;
+    private final SharedClientResources resources;
+    private final Consumer<JMSException> onFailure;
+    private final Link entry;
+    private final Set<ShardedSession> sessions = Collections.synchronizedSet(new LinkedHashSet<>());
+    /** Replaced on the event loop, under the monitor. */
+    private volatile List<Link> links;
+
+    private volatile Topology topology;
+    private volatile String clientId;
+    private volatile boolean isReady;
+    private volatile ErrorCodeAndText failure;
+    /** Guarded by the monitor. */
+    private boolean isClosed;
+
+    /** The link to one shard. Event loop only, except for its number and its future. */
+    private final class Link implements ShardListener {
+        private final CompletableFuture<Void> firstAttempt =
+                resources.platform().newFuture();
+        private ResumableConnection connection;
+        private volatile int shard;
+        /** In the map; null until the entry link has got one. */
+        private String address;
+
+        private boolean isOverdue;
+
+        @Override
+        public int shard() {
+            return shard;
+        }
+
+        @Override
+        public ShardMap map() {
+            return topology == null ? null : topology.map();
+        }
+
+        @Override
+        public void onMap(int ownShard, ShardMap map) {
+            if (map() == null && ownShard != 0 && isReady) {
+                fail(new ErrorCodeAndText(
+                        ErrorCode.WRONG_SHARD, "broker has joined a deployment, connect again: shard=" + ownShard));
+                return;
+            } else if (map() == null) {
+                shard = ownShard;
+                address = map.addresses().get(ownShard);
+            }
+            if (map() == null || map.version() > map().version()) {
+                apply(map);
+            }
+            confirmMap();
+        }
+
+        @Override
+        public void onResolution(BranchResolution resolution) {
+            ResumableConnection to = topology.links().get(resolution.to());
+            if (to != null) {
+                to.relay(resolution);
+            }
+        }
+
+        @Override
+        public void onAttemptEnded(boolean isConnected) {
+            isOverdue &= !isConnected;
+            firstAttempt.complete(null);
+            confirmMap();
+        }
+
+        @Override
+        public boolean onOverdue() {
+            isOverdue = true;
+            return !links.stream().allMatch(link -> link.isOverdue);
+        }
+
+        @Override
+        public void onFailed(ErrorCodeAndText reason) {
+            if (links.contains(this)) {
+                abort(reason);
+            }
+        }
+    }
+
+    /**
+     * Connects like {@link ResumableConnection#connect}.
+     *
+     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently
+     */
+    public ShardedConnection(
+            BrokerUriAndCredentials target, SharedClientResources resources, Consumer<JMSException> onFailure)
+            throws JMSException {
+        this.target = target;
+        this.resources = resources;
+        this.onFailure = onFailure;
+        entry = new Link();
+        entry.firstAttempt.complete(null);
+        links = List.of(entry);
+        boolean routes = target.uri().option(UriOption.SHARD_ROUTING) == 1;
+        entry.connection =
+                ResumableConnection.connect(target, resources, routes ? entry : ShardListener.NONE, onFailure);
+        topology = new Topology(null, new TreeMap<>(Map.of(0, entry.connection)));
+    }
+
+    /** Connects and performs the handshake without a client id. The next call reports a later failure. Blocks. */
+    public static ShardedConnection open(BrokerUriAndCredentials target, SharedClientResources resources)
+            throws JMSException {
+        ShardedConnection connection = new ShardedConnection(target, resources, failure -> {});
+        try {
+            connection.handshake("");
+            return connection;
+        } finally {
+            if (!connection.isReady) {
+                connection.close();
+            }
+        }
+    }
+
+    /** Like {@link ResumableConnection#handshake}, and waits until each further shard has been tried once. */
+    public void handshake(String newClientId) throws JMSException {
+        if (!isReady) {
+            clientId = newClientId;
+            entry.connection.handshake(newClientId);
+            awaitFirstAttempts();
+            if (failure != null) {
+                throw failure.toException();
+            }
+            isReady = true;
+        }
+    }
+
+    /** Blocks until each shard has been tried once, which the connect timeout bounds. */
+    public void awaitFirstAttempts() {
+        links.forEach(link -> link.firstAttempt.join());
+    }
+
+    /** Event loop. */
+    private void apply(ShardMap map) {
+        List<Link> former = links;
+        if (!replaceLinks(map)) {
+            return;
+        }
+        boolean hasLostWork = false;
+        for (ShardedSession session : sessions.toArray(new ShardedSession[0])) {
+            hasLostWork |= !session.apply(() -> topology);
+        }
+        links.stream()
+                .filter(link -> !former.contains(link))
+                .forEach(link -> link.connection.connectInBackground(clientId));
+        if (hasLostWork) {
+            fail(new ErrorCodeAndText(
+                    ErrorCode.WRONG_SHARD, "a shard was removed before this connection had settled its work there"));
+        }
+        for (Link link : former) {
+            if (!links.contains(link)) {
+                link.firstAttempt.complete(null);
+                link.connection.abandon();
+            }
+        }
+    }
+
+    /** Returns false if the connection has ended. */
+    private synchronized boolean replaceLinks(ShardMap map) {
+        if (isClosed || failure != null) {
+            return false;
+        }
+        List<Link> next = new ArrayList<>();
+        SortedMap<Integer, ResumableConnection> connections = new TreeMap<>();
+        map.addresses().forEach((shard, address) -> {
+            Link link = links.stream()
+                    .filter(known -> known.shard == shard && address.equals(known.address))
+                    .findFirst()
+                    .orElseGet(() -> newLink(shard, address));
+            next.add(link);
+            connections.put(shard, link.connection);
+        });
+        links = List.copyOf(next);
+        topology = new Topology(map, connections);
+        return true;
+    }
+
+    private Link newLink(int shard, String address) {
+        Link link = new Link();
+        link.shard = shard;
+        link.address = address;
+        link.connection = ResumableConnection.unconnected(targetAt(address), resources, link, onFailure);
+        return link;
+    }
+
+    private BrokerUriAndCredentials targetAt(String address) {
+        return new BrokerUriAndCredentials(target.uri().withHostsOf(EponaUri.parse(address)), target.credentials());
+    }
+
+    /** Connects with this connection's options and credentials to another broker, without routing. Blocks; the caller performs the handshake. */
+    public ResumableConnection connectTo(String address) throws JMSException {
+        return ResumableConnection.connect(targetAt(address), resources, ShardListener.NONE, failure -> {});
+    }
+
+    /** The URI's scheme and hosts; null for a broker in this JVM. */
+    public String address() {
+        return target.uri().address();
+    }
+
+    /** Returns a random number other than 0. */
+    public long newId() {
+        return resources.platform().newRandom().nextLong(1, Long.MAX_VALUE);
+    }
+
+    /** Once all links are established, the consumers are attached to every shard of the map. Event loop. */
+    private void confirmMap() {
+        if (topology != null
+                && topology.map() != null
+                && links.stream().allMatch(link -> link.connection.isConnected())) {
+            links.forEach(link -> link.connection.confirmMap(topology.map().version()));
+        }
+    }
+
+    private void fail(ErrorCodeAndText reason) {
+        abort(reason);
+        onFailure.accept(reason.toException());
+    }
+
+    private void abort(ErrorCodeAndText reason) {
+        failure = reason;
+        for (Link link : links) {
+            link.connection.abort(reason);
+            link.firstAttempt.complete(null);
+        }
+    }
+
+    /** Blocks until the reachable shards have opened the session. The handshake must be complete. */
+    public ShardedSession openSession(boolean isTransacted) throws JMSException {
+        ShardedSession session =
+                new ShardedSession(topology.links().get(0), isTransacted, target.uri(), resources, sessions::remove);
+        sessions.add(session);
+        try {
+            session.apply(() -> topology);
+            session.awaitOpen();
+            return session;
+        } catch (JMSException e) {
+            session.discard();
+            throw e;
+        }
+    }
+
+    /** The newest map that is known; null for a broker without shards. */
+    public ShardMap map() {
+        return topology.map();
+    }
+
+    /** The number of the shard that the URI has led to. */
+    public int entryShard() {
+        return entry.shard;
+    }
+
+    /** Whether a shard is in the map, and its link is established. */
+    public boolean isConnected(int shard) {
+        ResumableConnection link = topology.links().get(shard);
+        return link != null && link.isConnected();
+    }
+
+    /** Whether the link to any shard is established. */
+    public boolean isConnected() {
+        return links.stream().anyMatch(link -> link.connection.isConnected());
+    }
+
+    /** The temporary destinations, which are on shard 0. The handshake must be complete. */
+    public TemporaryDestinationRegistry temporaryNames() {
+        return topology.links().get(0).temporaryNames();
+    }
+
+    /** Whether both share a runtime and, as far as is known, a broker or a deployment. */
+    public boolean canShareBranches(ShardedConnection other) {
+        ShardMap map = map();
+        ShardMap otherMap = other.map();
+        return map == null || otherMap == null
+                ? entry.connection.canShareBranches(other.entry.connection)
+                : resources == other.resources && map.id() == otherMap.id();
+    }
+
+    /** The deadline for a close that starts now. */
+    public CloseDeadline closeDeadline() {
+        return topology.links().get(0).closeDeadline();
+    }
+
+    /** See {@link ResumableConnection#isInAnyBranch}. */
+    public boolean isInAnyBranch() {
+        return links.stream().anyMatch(link -> link.connection.isInAnyBranch())
+                || Stream.of(sessions.toArray(new ShardedSession[0]))
+                        .anyMatch(session -> session.branches().isAssociated());
+    }
+
+    /** See {@link ResumableConnection#close}. */
+    public void close() {
+        end(ResumableConnection::close);
+    }
+
+    /** See {@link ResumableConnection#abandon}. */
+    public void abandon() {
+        end(ResumableConnection::abandon);
+    }
+
+    private void end(Consumer<ResumableConnection> how) {
+        synchronized (this) {
+            isClosed = true;
+        }
+        for (Link link : links) {
+            how.accept(link.connection);
+            link.firstAttempt.complete(null);
+        }
+    }
+}

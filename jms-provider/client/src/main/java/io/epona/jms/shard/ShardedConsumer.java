@@ -1,0 +1,156 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ConsumerDestinationSpec;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.receive.MessageArrivalListener;
+import io.epona.jms.receive.SessionReceiver;
+import io.epona.protocol.text.Beginning;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A consumer that is attached to every shard, and takes their messages in turn. Lock held, unless a method says otherwise. */
+public final class ShardedConsumer {
+    /** How many unacknowledged messages in a row may come from one shard. A transaction that stays on one is cheaper. */
+    private static final int RUN_LENGTH = 256;
+
+    private final ConsumerDestinationSpec spec;
+    private List<ShardConsumer> attached = List.of();
+    private MessageArrivalListener listener;
+    private ShardConsumer source;
+    private int turn;
+    private int runCount;
+
+    ShardedConsumer(ConsumerDestinationSpec spec) {
+        this.spec = spec;
+    }
+
+    /** The consumers on the shards. */
+    public List<ShardConsumer> attached() {
+        return attached;
+    }
+
+    boolean isAttachedTo(ClientSession session) {
+        return attached.stream().anyMatch(each -> each.session() == session);
+    }
+
+    void attach(ClientSession session, ClientConsumer consumer) {
+        consumer.onArrival(listener);
+        attached = Stream.concat(attached.stream(), Stream.of(new ShardConsumer(session, consumer)))
+                .toList();
+    }
+
+    /** Attaches to new shards without waiting, and drops those that were removed. A new shard has no history. */
+    void follow(SessionShards shards) {
+        List<ClientSession> sessions = shards.of(spec.destination());
+        attached = attached.stream()
+                .filter(each -> sessions.contains(each.session()))
+                .toList();
+        for (ClientSession session : sessions) {
+            if (!isAttachedTo(session)) {
+                attach(session, session.consumers().openInBackground(spec.from(Beginning.AT_END)));
+            }
+        }
+    }
+
+    /** Sets the arrival listener; null removes it. */
+    public void onArrival(MessageArrivalListener newListener) {
+        listener = newListener;
+        attached.forEach(each -> each.consumer().onArrival(newListener));
+    }
+
+    /** The consumer from which the last delivery was taken or peeked. */
+    public ShardConsumer source() {
+        return source;
+    }
+
+    /** Like {@link ShardConsumer#next}, from any shard. */
+    public InboundDelivery next(boolean mayFetch) throws JMSException {
+        if (attached.size() == 1) {
+            source = attached.get(0);
+            return source.next(mayFetch);
+        }
+        if (source == null || !source.consumer().hasUnacknowledged() || runCount >= RUN_LENGTH) {
+            passTurn();
+        }
+        InboundDelivery delivery = take(false);
+        if (delivery != null
+                || !mayFetch
+                || attached.stream()
+                        .anyMatch(each -> each.session().receiving().surplus().fetchReturned(each.consumer()))) {
+            return delivery;
+        }
+        return take(true);
+    }
+
+    private void passTurn() {
+        turn = (turn + 1) % attached.size();
+        runCount = 0;
+    }
+
+    private InboundDelivery take(boolean mayFetch) throws JMSException {
+        for (int i = 0; i < attached.size(); i++) {
+            source = attached.get(turn % attached.size());
+            InboundDelivery delivery = source.next(mayFetch);
+            if (delivery != null) {
+                onTaken();
+                return delivery;
+            }
+            passTurn();
+        }
+        return null;
+    }
+
+    private void onTaken() {
+        runCount++;
+        for (int i = 0; i < attached.size(); i++) {
+            ShardConsumer other = attached.get(i);
+            if (other != source) {
+                other.session().receiving().surplus().giveBack(other.consumer());
+            }
+        }
+    }
+
+    /** The delivery that {@link #takePeeked} would return; null if there is none. It stays the next one until then. */
+    public InboundDelivery peek() throws JMSException {
+        for (int i = 0; i < attached.size(); i++) {
+            source = attached.get(turn % attached.size());
+            InboundDelivery delivery = source.peek();
+            if (delivery != null) {
+                return delivery;
+            }
+            passTurn();
+        }
+        return null;
+    }
+
+    /** Takes the delivery that {@link #peek} has just returned. */
+    public InboundDelivery takePeeked() throws JMSException {
+        InboundDelivery delivery = source.next(false);
+        onTaken();
+        passTurn();
+        return delivery;
+    }
+
+    /** Like {@link SessionReceiver#pollBroker}, for the reachable shards until one has a message. Blocks. */
+    public void poll(boolean hasNotWaited) throws JMSException {
+        List<ShardConsumer> polled = attached;
+        for (int i = 0; i < polled.size(); i++) {
+            ShardConsumer each = polled.get((turn + i) % polled.size());
+            if (polled.size() > 1) {
+                each.session().receiving().surplus().fetchNow(each.consumer());
+            }
+            each.session().receiving().pollBroker(each.consumer(), hasNotWaited);
+            if (polled.size() > 1 && attached.contains(each) && each.peek() != null) {
+                return;
+            }
+        }
+    }
+
+    /** Whether it has failed permanently on any shard. */
+    public boolean hasFailed() {
+        return attached.stream().anyMatch(each -> each.session().receiving().hasFailed(each.consumer()));
+    }
+}

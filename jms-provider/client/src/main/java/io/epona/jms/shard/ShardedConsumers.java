@@ -1,0 +1,215 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.receive.ConsumerDestinationSpec;
+import io.epona.jms.receive.ConsumerLifecycle;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.text.Beginning;
+import io.epona.protocol.wire.DestinationKind;
+import jakarta.jms.JMSException;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Opens and closes a session's consumers, browsers and durable subscriptions on all shards. Any thread; methods block, and take the session
+ * lock themselves.
+ *
+ * <p>A durable subscription is created on shard 0 last and deleted there first, so that copy proves that the other shards have it.
+ */
+public final class ShardedConsumers {
+    private final SessionShards shards;
+    private final SessionLock lock;
+    private final Set<ShardedConsumer> open = new LinkedHashSet<>();
+
+    ShardedConsumers(SessionShards shards) {
+        this.shards = shards;
+        this.lock = shards.lock();
+    }
+
+    /** Has the open consumers follow a change of the shards. Lock held. */
+    void follow() {
+        if (!shards.isClosing()) {
+            open.forEach(consumer -> consumer.follow(shards));
+        }
+    }
+
+    /**
+     * Opens a consumer. It attaches to an unreachable shard later, unless that might lack the durable subscription or the history.
+     *
+     * @param clientId the connection's; empty for none
+     */
+    public ShardedConsumer open(ConsumerDestinationSpec spec, String clientId) throws JMSException {
+        ShardedConsumer consumer = new ShardedConsumer(spec);
+        boolean isOpen = false;
+        try {
+            boolean isDeferrable = shards.all().stream().anyMatch(shards::isConnected)
+                    && (!spec.options().isDurable() || existsAlthoughUnreachable(spec, clientId));
+            for (ClientSession session = nextOrRegister(consumer, spec);
+                    session != null;
+                    session = nextOrRegister(consumer, spec)) {
+                attach(consumer, session, on(session, spec), isDeferrable);
+            }
+            isOpen = true;
+            return consumer;
+        } finally {
+            if (!isOpen) {
+                close(consumer);
+            }
+        }
+    }
+
+    private boolean existsAlthoughUnreachable(ConsumerDestinationSpec spec, String clientId) throws JMSException {
+        if (shards.all().stream().allMatch(shards::isConnected)) {
+            return false;
+        }
+        return shards.first()
+                .administration()
+                .firstRow("subscription", clientId + '\n' + spec.subscription())
+                .filter(row -> row.get("topic").equals(spec.destination())
+                        && row.get("selector").equals(spec.selector())
+                        && row.get("shared").equals(spec.options().isShared())
+                        && row.get("noLocal").equals(spec.options().isNoLocal()))
+                .isPresent();
+    }
+
+    /**
+     * The next shard to attach to, counting any that was added meanwhile; null once there is none and the consumer is registered. The
+     * destination's home comes first, since it may reject a destination that the others would create.
+     */
+    private ClientSession nextOrRegister(ShardedConsumer consumer, ConsumerDestinationSpec spec) {
+        lock.lock();
+        try {
+            int home = shards.map() == null ? 0 : ruleOf(spec).home();
+            boolean isFirstLast = spec.options().isDurable();
+            ClientSession next = shards.of(spec.destination()).stream()
+                    .filter(session -> !consumer.isAttachedTo(session))
+                    .min(Comparator.comparingInt(
+                            session -> isFirstLast && session.shard() == 0 ? 1 : session.shard() == home ? -1 : 0))
+                    .orElse(null);
+            if (next == null) {
+                consumer.follow(shards);
+                open.add(consumer);
+            }
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private ShardRule ruleOf(ConsumerDestinationSpec spec) {
+        return shards.map().ruleFor(spec.destination(), spec.kind() == DestinationKind.QUEUE);
+    }
+
+    /** The consumer's definition on one shard: a start position applies where the topic has slots. */
+    private ConsumerDestinationSpec on(ClientSession session, ConsumerDestinationSpec spec) throws JMSException {
+        if (shards.map() != null && !ShardSets.contains(ruleOf(spec).shards(), session.shard())) {
+            return spec.from(Beginning.AT_END);
+        } else if (shards.map() != null
+                && spec.options().startPosition().messageId() != null
+                && Integer.bitCount(ruleOf(spec).shards()) > 1) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.NOT_SUPPORTED,
+                    "a partitioned topic has no position of a message, use a time: topic=" + spec.destination());
+        }
+        return session.administration().resolveStartPosition(spec);
+    }
+
+    private void attach(
+            ShardedConsumer consumer, ClientSession session, ConsumerDestinationSpec spec, boolean isDeferrable)
+            throws JMSException {
+        lock.lock();
+        try {
+            // A new session is not on its link yet, although that is established.
+            session.awaitOpen(() -> !shards.isConnected(session));
+            consumer.attach(session, session.consumers().open(spec, isDeferrable));
+        } catch (JMSException e) {
+            if (shards.all().contains(session)) {
+                throw e;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link ConsumerLifecycle#close}. */
+    public void close(ShardedConsumer consumer) {
+        lock.lock();
+        try {
+            open.remove(consumer);
+        } finally {
+            lock.unlock();
+        }
+        consumer.attached().forEach(each -> each.session().consumers().close(each.consumer()));
+    }
+
+    /** Deletes a durable subscription from every shard that has it. All must be reachable. */
+    public void unsubscribe(String subscription) throws JMSException {
+        if (shards.all().size() > 1) {
+            awaitAllLinked("unsubscribe subscription=" + subscription);
+        }
+        JMSException missing = null;
+        boolean isDeleted = false;
+        for (ClientSession session : shards.all()) {
+            try {
+                session.unsubscribe(subscription);
+                isDeleted = true;
+            } catch (JMSException e) {
+                if (!ErrorCode.NO_SUCH_SUBSCRIPTION.label().equals(e.getErrorCode())) {
+                    throw e;
+                }
+                missing = e;
+            }
+        }
+        if (!isDeleted) {
+            throw missing;
+        }
+    }
+
+    private void awaitAllLinked(String what) throws JMSException {
+        lock.lock();
+        try {
+            for (ClientSession session : shards.all()) {
+                session.lock().await(session.lock()::isLinked, session.lock().responseWait(what));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Has the queue's home validate a browser's queue and selector. */
+    public void checkBrowser(String queue, String selector) throws JMSException {
+        ClientSession home;
+        lock.lock();
+        try {
+            home = shards.map() == null
+                    ? shards.first()
+                    : shards.find(shards.map().ruleFor(queue, true).home());
+        } finally {
+            lock.unlock();
+        }
+        home.browsing().check(queue, selector);
+    }
+
+    /**
+     * Takes a snapshot of a queue on each shard. One that is unreachable fails the browser if it has slots of the queue, and is otherwise
+     * left out.
+     */
+    public ShardedBrowser browse(String queue, String selector) throws JMSException {
+        ShardedBrowser browser = new ShardedBrowser();
+        for (ClientSession session : shards.of(queue)) {
+            ShardMap map = shards.map();
+            if (map == null
+                    || shards.isConnected(session)
+                    || ShardSets.contains(map.shardsOf(queue, true), session.shard())) {
+                browser.add(session, session.browsing().snapshot(queue, selector));
+            }
+        }
+        return browser;
+    }
+}

@@ -1,0 +1,197 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.SessionSender;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import io.epona.protocol.shard.ShardMap;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The protocol side of a JMS session, across all shards. Any thread; blocking methods are marked, and take the session lock themselves. */
+public final class ShardedSession {
+    private final SessionShards shards;
+    private final SessionLock lock;
+    private final SendRouter router;
+    private final ShardedConsumers consumers;
+    private final ShardedTransactions transactions;
+    private final ShardedXaBranches branches;
+    private final Consumer<ShardedSession> onClosed;
+
+    /**
+     * A message that has been sent.
+     *
+     * @param sequence the one to wait for with {@link SessionSender#awaitSent}; 0 if there is nothing to wait for
+     */
+    public record Sent(SessionSender sender, long sequence) {}
+
+    ShardedSession(
+            ResumableConnection firstLink,
+            boolean isTransacted,
+            EponaUri uri,
+            SharedClientResources resources,
+            Consumer<ShardedSession> onClosed) {
+        this.shards = new SessionShards(firstLink, isTransacted);
+        this.lock = shards.lock();
+        this.router = new SendRouter(shards, uri.option(UriOption.SEND_TIMEOUT_MS));
+        this.consumers = new ShardedConsumers(shards);
+        this.transactions = new ShardedTransactions(shards, resources.platform());
+        this.branches = new ShardedXaBranches(shards, resources);
+        this.onClosed = onClosed;
+    }
+
+    /**
+     * Follows the connection's topology, which is read under the lock so that no older one replaces a newer.
+     *
+     * @return false if a shard is gone on which the session has unsettled work
+     */
+    boolean apply(Supplier<Topology> topology) {
+        lock.lock();
+        try {
+            List<ClientSession> removed = shards.apply(topology.get());
+            consumers.follow();
+            lock.signalResponse();
+            return removed.stream()
+                    .noneMatch(session -> session.transactions().hasWork()
+                            || session.transactions().hasUnsettledCommit());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void awaitOpen() throws JMSException {
+        for (ClientSession session : shards.all()) {
+            session.awaitOpen(() -> !shards.all().contains(session)
+                    || shards.all().size() > 1
+                            && !shards.isConnected(session)
+                            && !session.lock().hasFailed());
+        }
+    }
+
+    /** Ends a session that could not be opened. */
+    void discard() {
+        beginClose();
+        shards.all().forEach(ClientSession::discard);
+        onClosed.accept(this);
+    }
+
+    /** The lock that all shards share. */
+    public SessionLock lock() {
+        return lock;
+    }
+
+    public SessionShards shards() {
+        return shards;
+    }
+
+    public ShardedConsumers consumers() {
+        return consumers;
+    }
+
+    public ShardedTransactions transactions() {
+        return transactions;
+    }
+
+    public ShardedXaBranches branches() {
+        return branches;
+    }
+
+    /**
+     * Sends an encoded message to its shard. Blocks like {@link SessionSender#awaitRoom}, and while its slot is fenced.
+     *
+     * @param group the message's {@code JMSXGroupID}; null for none
+     */
+    public Sent send(
+            EncodedMessageSlice message,
+            boolean isPersistent,
+            boolean isAwaited,
+            EponaDestination destination,
+            String group)
+            throws JMSException {
+        lock.lock();
+        try {
+            transactions.beforeSend();
+            while (true) {
+                ClientSession session = router.route(destination, group);
+                ShardMap routedBy = shards.map();
+                branches.beforeSend(session);
+                session.sender().awaitRoom(message, isAwaited, destination);
+                branches.checkBranchNotEnded();
+                // The connection may have told the shards meanwhile that it no longer routes by that map.
+                if (shards.map() == routedBy) {
+                    return new Sent(
+                            session.sender(), session.sender().send(message, isPersistent, isAwaited, destination));
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Starts or stops delivery to the application. */
+    public void setStarted(boolean isStarted) {
+        lock.lock();
+        try {
+            shards.all().forEach(session -> session.receiving().setStarted(isStarted));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether any shard's log contains a message. Blocks during the search. */
+    public boolean isStored(String messageId) throws JMSException {
+        for (ClientSession session : shards.all()) {
+            if (session.administration().isStored(messageId)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the deadline for a close that starts now. */
+    public CloseDeadline closeDeadline() {
+        return shards.first().closeDeadline();
+    }
+
+    /** See {@link ClientSession#failCallsAfterOutage}. */
+    public void failCallsAfterOutage() {
+        shards.all().forEach(ClientSession::failCallsAfterOutage);
+    }
+
+    private void beginClose() {
+        lock.lock();
+        try {
+            shards.beginClose();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Closes the session on all shards. Blocks and throws like {@link ClientSession#close}. */
+    public void close(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
+        beginClose();
+        transactions.abandon();
+        branches.beforeClose();
+        JMSException failure = null;
+        for (ClientSession session : shards.all()) {
+            try {
+                // A deadline watches whether its own shard responds.
+                session.close(session == shards.first() ? deadline : session.closeDeadline(), isConnectionClosing);
+            } catch (JMSException e) {
+                failure = e;
+            }
+        }
+        onClosed.accept(this);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

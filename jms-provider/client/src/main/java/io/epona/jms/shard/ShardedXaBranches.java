@@ -1,0 +1,375 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.session.SessionLock;
+import io.epona.jms.xa.BranchPlacements;
+import io.epona.jms.xa.EndedXaBranchGuard;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.jms.xa.XaBranchInfo;
+import io.epona.jms.xa.XaResponse;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import io.epona.protocol.wire.BranchVerb;
+import jakarta.jms.JMSException;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Associates a session with XA branches. A branch starts on a shard when it is first needed there: before a send, or at the end of an
+ * association that has received from it. Without shards it starts at once. Any thread; methods block like those of {@link SessionXaBranches}.
+ */
+public final class ShardedXaBranches {
+    private final SessionShards shards;
+    private final SessionLock lock;
+    private final BranchPlacements placements;
+    private final ShardedBranchCompleter completer;
+    private final EndedXaBranchGuard guard = new EndedXaBranchGuard();
+    /** The uncompleted branches that the session has taken part in. */
+    private final Map<BranchXid, BranchPlacements.Placement> known = new HashMap<>();
+
+    private final Set<BranchXid> suspended = new HashSet<>();
+    private volatile BranchPlacements.Placement current;
+    private long timeoutMs;
+    /** Whether the association has ended on only some shards. */
+    private boolean isEnding;
+
+    private boolean hasWithheldDelivery;
+    private WeakReference<XAResource> resource = new WeakReference<>(null);
+
+    ShardedXaBranches(SessionShards shards, SharedClientResources resources) {
+        this.shards = shards;
+        this.lock = shards.lock();
+        this.placements = resources.placements();
+        this.completer = new ShardedBranchCompleter(shards, resources);
+    }
+
+    /** Registers the XAResource through which transaction managers reach the session. */
+    public void setResource(XAResource newResource) {
+        resource = new WeakReference<>(newResource);
+        shards.first().branches().setResource(newResource);
+    }
+
+    /** Whether the session is between a start and an end. */
+    public boolean isAssociated() {
+        return current != null;
+    }
+
+    /** See {@link EndedXaBranchGuard#check}. Lock held. */
+    public void checkBranchNotEnded() throws JMSException {
+        guard.check();
+    }
+
+    /** Whether {@link #checkBranchNotEnded} throws. Lock held. */
+    public boolean isBranchEndedElsewhere() {
+        return guard.isBlocked();
+    }
+
+    /** Whether a message may be delivered now; if not, the consumers are woken when it may. Lock held. */
+    public boolean mayDeliver() {
+        hasWithheldDelivery |= isEnding;
+        return !isEnding;
+    }
+
+    /** A message listener of the session has returned. Lock held. */
+    public void onListenerReturned() {
+        guard.onListenerReturned();
+    }
+
+    /** Stops {@link #checkBranchNotEnded} from throwing. */
+    public void forgetEndedBranch() {
+        wakeIf(guard::unblock);
+    }
+
+    private void wakeIf(BooleanSupplier isUnblocked) {
+        lock.lock();
+        try {
+            if (isUnblocked.getAsBoolean()) {
+                shards.all().forEach(session -> session.receiving().wakeConsumers());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the connection has failed permanently. */
+    public boolean hasFailed() {
+        return shards.first().branches().hasFailed();
+    }
+
+    /**
+     * Associates the session with a branch.
+     *
+     * @param branchTimeoutMs after which a shard rolls back a new branch unless it is prepared, 0 for the broker's default
+     * @param inListener whether the caller is a message listener of the session
+     */
+    public void start(BranchXid xid, BranchStart kind, long branchTimeoutMs, boolean inListener)
+            throws JMSException, XAException {
+        boolean isSharded = shards.map() != null;
+        if (isSharded) {
+            checkStart(xid, kind);
+        } else {
+            shards.first().branches().start(xid, kind, branchTimeoutMs);
+        }
+        BranchPlacements.Placement found = kind == BranchStart.BEGIN ? null : placements.find(xid);
+        BranchPlacements.Placement placement = found == null ? placements.create(xid) : found;
+        if (!isSharded) {
+            placement.add(0);
+        }
+        wakeIf(() -> {
+            known.values().removeIf(BranchPlacements.Placement::isOver);
+            known.put(xid, placement);
+            suspended.retainAll(known.keySet());
+            suspended.remove(xid);
+            placement.addAssociations(1);
+            current = placement;
+            timeoutMs = branchTimeoutMs;
+            return guard.onStarted(inListener);
+        });
+        if (isSharded && kind != BranchStart.BEGIN) {
+            // A shard holds back the groups that the branch has consumed from until a session is in it again.
+            enlistIf(session -> ShardSets.contains(placement.shards(), session.shard()));
+        }
+    }
+
+    private void checkStart(BranchXid xid, BranchStart kind) throws JMSException, XAException {
+        lock.lock();
+        try {
+            lock.checkAlive();
+            BranchPlacements.Placement placement = placements.find(xid);
+            if (current != null) {
+                throw XaResponse.failure(
+                        XAException.XAER_PROTO,
+                        "session is already associated with an XA branch: xid=" + current.xid());
+            } else if (kind == BranchStart.BEGIN && placement != null) {
+                throw XaResponse.failure(XAException.XAER_DUPID, "branch exists: xid=" + xid);
+            } else if (kind != BranchStart.BEGIN && placement == null) {
+                throw XaResponse.failure(
+                        XAException.XAER_NOTA, "no session of this process has started this XA branch: xid=" + xid);
+            } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
+                throw XaResponse.failure(XAException.XAER_PROTO, "branch is not suspended: xid=" + xid);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Starts the current branch, if there is one, on the shard of a send. Lock held. */
+    void beforeSend(ClientSession session) throws JMSException {
+        guard.check();
+        if (current != null && !isEnding) {
+            enlist(session);
+        }
+    }
+
+    /** Has the branch take over what the session has received, which the close would requeue. */
+    void beforeClose() {
+        if (current != null) {
+            enlistIf(session -> session.transactions().hasWork());
+        }
+    }
+
+    /** A failure shows when the branch ends. Ignores interrupts, like the end of a branch. */
+    private void enlistIf(Predicate<ClientSession> isNeeded) {
+        boolean wasInterrupted = Thread.interrupted();
+        lock.lock();
+        try {
+            for (ClientSession session : shards.all()) {
+                try {
+                    if (current != null && !session.branches().work().isActive() && isNeeded.test(session)) {
+                        enlist(session);
+                    }
+                } catch (JMSException e) {
+                    wasInterrupted |= Thread.interrupted();
+                }
+            }
+        } finally {
+            lock.unlock();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Any failure makes the branch rollback-only. Lock held. */
+    private void enlist(ClientSession session) throws JMSException {
+        BranchPlacements.Placement placement = current;
+        if (session.branches().work().isActive()) {
+            return;
+        }
+        try {
+            if (placement.rollbackReason() == null) {
+                session.branches().requests().awaitEarlierCommits();
+                session.branches().setResource(resource.get());
+                session.branches()
+                        .start(
+                                placement.xid(),
+                                ShardSets.contains(placement.shards(), session.shard())
+                                        ? BranchStart.JOIN
+                                        : BranchStart.BEGIN,
+                                timeoutMs);
+                placement.add(session.shard());
+                if (current == placement) {
+                    return;
+                }
+                // Another thread has ended the association meanwhile, without this shard.
+                session.branches().end(placement.xid(), BranchEnd.FAIL);
+                placement.markRollbackOnly("branch was ended during a send");
+            }
+        } catch (JMSException | XAException e) {
+            placement.markRollbackOnly(
+                    "branch could not start on a shard: shard=" + session.shard() + " cause=" + e.getMessage());
+        }
+        throw JmsExceptionFactory.of(
+                ErrorCode.TRANSACTION_ROLLED_BACK,
+                "transaction is rollback-only: reason=" + placement.rollbackReason());
+    }
+
+    /** Suspends or ends the association with a branch. */
+    public void end(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
+        BranchPlacements.Placement placement = beginEnd(xid, kind);
+        if (placement == null) {
+            endAgain(xid, kind);
+            return;
+        }
+        try {
+            if (shards.map() != null && kind == BranchEnd.FAIL) {
+                placement.markRollbackOnly("ended with TMFAIL");
+            } else if (shards.map() != null) {
+                enlistIf(session -> session.transactions().hasWork());
+            }
+            endOn(shards.all().iterator(), xid, placement.rollbackReason() == null ? kind : BranchEnd.FAIL);
+        } finally {
+            finishEnd(placement, kind);
+        }
+        if (kind != BranchEnd.FAIL && placement.rollbackReason() != null) {
+            XaResponse.rolledBack(XAException.XA_RBCOMMFAIL, placement.rollbackReason())
+                    .check();
+        }
+    }
+
+    /** Returns null if the session is not associated with this branch. */
+    private BranchPlacements.Placement beginEnd(BranchXid xid, BranchEnd kind) {
+        lock.lock();
+        try {
+            if (current == null || isEnding || !current.xid().equals(xid)) {
+                return null;
+            }
+            isEnding = true;
+            if (kind != BranchEnd.SUSPEND) {
+                guard.onEnded(xid);
+                if (guard.isBlocked()) {
+                    current.whenCommitted(() -> wakeIf(() -> guard.onCommitted(xid)));
+                }
+                lock.signalArrival();
+            }
+            return current;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends the association on all shards, even if one throws. */
+    private void endOn(Iterator<ClientSession> sessions, BranchXid xid, BranchEnd kind)
+            throws JMSException, XAException {
+        ClientSession session = sessions.next();
+        try {
+            if (isEnlisted(session)) {
+                session.branches().end(xid, kind);
+            }
+        } finally {
+            if (sessions.hasNext()) {
+                endOn(sessions, xid, kind);
+            }
+        }
+    }
+
+    private boolean isEnlisted(ClientSession session) {
+        lock.lock();
+        try {
+            return session.branches().work().isActive();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void finishEnd(BranchPlacements.Placement placement, BranchEnd kind) {
+        wakeIf(() -> {
+            if (placement.rollbackReason() != null) {
+                // No shard's branch has these messages, and they must not become part of the next transaction.
+                shards.all().stream()
+                        .filter(session -> session.transactions().hasWork())
+                        .forEach(session -> session.transactions().beginRecovery());
+            } else if (kind == BranchEnd.SUSPEND) {
+                suspended.add(placement.xid());
+            }
+            current = null;
+            isEnding = false;
+            placement.addAssociations(-1);
+            boolean hadWithheld = hasWithheldDelivery;
+            hasWithheldDelivery = false;
+            return hadWithheld;
+        });
+    }
+
+    /** Ends a branch that is suspended, or has ended before. */
+    private void endAgain(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
+        if (shards.map() == null) {
+            shards.first().branches().end(xid, kind);
+            return;
+        }
+        lock.lock();
+        try {
+            BranchPlacements.Placement placement = known.get(xid);
+            if (placement == null || placement.isOver()) {
+                throw XaResponse.failure(XAException.XAER_NOTA, "session has no part in this branch: xid=" + xid);
+            } else if (kind == BranchEnd.SUSPEND) {
+                throw XaResponse.failure(
+                        XAException.XAER_PROTO, "session is not associated with this XA branch: xid=" + xid);
+            } else if (kind == BranchEnd.FAIL) {
+                placement.markRollbackOnly("ended with TMFAIL");
+            }
+            suspended.remove(xid);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link SessionXaBranches#complete}. */
+    public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
+        return completer.complete(verb, xid);
+    }
+
+    /** Lists the branches of all shards like {@link SessionXaBranches#list}; one that is on several appears once for each. */
+    public List<XaBranchInfo> list(boolean isAll) throws JMSException {
+        List<XaBranchInfo> branches = new ArrayList<>();
+        for (ClientSession session : shards.all()) {
+            branches.addAll(session.branches().list(isAll));
+        }
+        return branches;
+    }
+
+    /** See {@link SessionXaBranches#queryDefaultTimeoutMs}. */
+    public long queryDefaultTimeoutMs() throws JMSException, XAException {
+        return shards.all().stream()
+                .filter(shards::isConnected)
+                .findFirst()
+                .orElse(shards.first())
+                .branches()
+                .queryDefaultTimeoutMs();
+    }
+}
