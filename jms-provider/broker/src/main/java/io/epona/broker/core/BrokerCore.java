@@ -121,7 +121,6 @@ public final class BrokerCore {
     private final TemporaryDestinationHandler temporaryRequests;
     private final ConnectionAcceptor acceptor;
     private final ConnectionRegistry connections;
-    private final ShardConnections shardConnections;
 
     private final CrossShardResolver resolver;
     private final Checkpointer checkpoints;
@@ -176,7 +175,6 @@ public final class BrokerCore {
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
         this.branches = branchAssociations();
         this.connections = connectionRegistry(throttle);
-        this.shardConnections = new ShardConnections(connections, policies.shards(), frames);
 
         this.resolver = resolver();
         this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
@@ -290,6 +288,7 @@ public final class BrokerCore {
                 settings,
                 access,
                 clock);
+        ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps =
                 new ShardMapHandler(state.destinations(), state.effects().versions(), shardConnections, isDurable);
         reports.with("shard", new ShardReport(state, shardMaps, shardConnections))
@@ -365,7 +364,12 @@ public final class BrokerCore {
                 state.destinations().shards());
     }
 
+    private ShardConnections shardConnections() {
+        return new ShardConnections(connections, state.destinations().shards(), frames);
+    }
+
     private CrossShardResolver resolver() {
+        ShardConnections shardConnections = shardConnections();
         return new CrossShardResolver(
                 state.branches(),
                 branchCompleter(),
