@@ -19,6 +19,7 @@ import io.epona.server.message.ReceiveCommand;
 import io.epona.server.message.SendCommand;
 import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
+import io.epona.server.shard.ShardsCommand;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
@@ -172,6 +173,7 @@ public final class EponaCli implements StandardStreams.Owner {
         commands.put("journal", JournalCommand.class);
         commands.put("tx", TxCommand.class);
         commands.put("cluster", ClusterCommand.class);
+        commands.put("shards", ShardsCommand.class);
         commands.put("help", CliHelpCommand.class);
         return commands;
     }

@@ -1,0 +1,79 @@
+package io.epona.server.shard;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.ShardStatus;
+import io.epona.server.monitor.ShardOverview;
+import io.epona.server.shell.AdminCommandOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
+import io.epona.server.text.CliTextTable;
+import io.epona.server.text.JsonWriter;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code epona shards status}: shows the shard map and the state of each shard. */
+@Command(
+        name = "status",
+        description = "Show the shards, the placement rules, and what a move is waiting for.",
+        exitCodeList = {
+            "0:all shards respond and agree",
+            "1:no shard responds",
+            "2:usage error",
+            "4:a shard is unreachable, or has another shard map or other users"
+        })
+final class ShardsStatusCommand implements Callable<Integer> {
+    @Mixin
+    private AdminCommandOptions options;
+
+    @Override
+    public Integer call() throws CommandFailedException, JMSException, IOException {
+        ShardOverview overview;
+        try (EponaAdmin admin = options.connect()) {
+            overview = ShardOverview.of(admin);
+        }
+        try (PrintWriter out = options.output()) {
+            if (options.isJson()) {
+                out.println(JsonWriter.of(overview.fields()));
+            } else if (overview.status().version() == 0) {
+                out.println("broker has no shards, add one with epona shards add");
+            } else {
+                printShards(overview.status(), out);
+                printRules(overview.status(), out);
+                overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
+                overview.problems().forEach(problem -> out.println("problem: " + problem));
+            }
+        }
+        return overview.problems().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    private static void printShards(ShardStatus status, PrintWriter out) {
+        CliTextTable table = new CliTextTable("SHARD", "ADDRESS", "STATE", "MAP", "MESSAGES", "IN-DOUBT");
+        for (ShardStatus.Shard shard : status.shards()) {
+            if (shard.isReachable()) {
+                table.add(shard.number(), shard.address(), "up", shard.version(), shard.messages(), shard.inDoubt());
+            } else {
+                table.add(shard.number(), shard.address(), "unreachable", "-", "-", "-");
+            }
+        }
+        table.print(out);
+    }
+
+    private static void printRules(ShardStatus status, PrintWriter out) {
+        CliTextTable table = new CliTextTable("DESTINATIONS", "SHARDS", "ORDERED", "MOVE");
+        for (ShardStatus.Rule rule : status.rules()) {
+            table.add(
+                    rule.destinations(),
+                    rule.shards().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                    rule.isUnordered() ? "no" : "yes",
+                    rule.move().isEmpty() ? "-" : rule.move());
+        }
+        table.add("(all others)", 0, "yes", "-");
+        out.println();
+        table.print(out);
+    }
+}
