@@ -78,10 +78,15 @@ final class ClusterStepDownCommand implements Callable<Integer> {
         return CliExitCode.OK;
     }
 
-    /** On a new connection, since a lost one would block for its {@code resumeTimeoutMs}. */
-    private Optional<ClusterView> poll(String password) throws CommandFailedException {
-        try (EponaAdmin admin = options.connect(password)) {
-            return ClusterReportReader.read(admin);
+    /**
+     * Returns a leader's own view. The former leader still accepts connections for a moment: it may name a successor that does not serve
+     * yet, or drop the connection, which must then not wait for it to return.
+     */
+    private Optional<ClusterView> poll(String password) {
+        String url = options.broker().url().replaceFirst("&+$", "");
+        url += (url.contains("?") ? "&" : "?") + "resumeTimeoutMs=1000&shardRouting=0";
+        try (EponaAdmin admin = EponaAdmin.connect(url, options.broker().user(), password)) {
+            return ClusterReportReader.read(admin).filter(view -> view.self().role() == ClusterView.Role.LEADER);
         } catch (JMSException e) {
             LOGGER.debug("no leader responds yet: cause={}", e.getMessage());
             return Optional.empty();

@@ -117,6 +117,18 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldNotTakeTheFormerLeadersWordForItsSuccessor() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().delayNextTerm(0);
+
+            CliRun run = cluster(nodes.uri(0), "step-down --timeout 0");
+            nodes.cluster().delayNextTerm(InMemoryConsensus.NOBODY);
+
+            assertRun(run, 4, "no new leader responds");
+        }
+    }
+
+    @Test
     void shouldNotDeposeTheNextLeaderForARepeatedRequest() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null);
                 EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {

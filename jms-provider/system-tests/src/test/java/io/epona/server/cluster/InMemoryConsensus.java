@@ -47,6 +47,7 @@ public final class InMemoryConsensus {
     private long term;
     private int leader = NOBODY;
     private int deaf = NOBODY;
+    private int late = NOBODY;
     private long length;
     /** Entries not yet replicated to a quorum; null if every proposal is committed. */
     private List<Entry> doubted;
@@ -129,6 +130,12 @@ public final class InMemoryConsensus {
     /** Isolates one node from now on. With {@link #NOBODY}, all nodes catch up. */
     synchronized void cutOff(int node) {
         deaf = node;
+        notifyAll();
+    }
+
+    /** Keeps the next term from a node until this is called with {@link #NOBODY}. Its view already shows that term. */
+    synchronized void delayNextTerm(int node) {
+        late = node;
         notifyAll();
     }
 
@@ -220,7 +227,10 @@ public final class InMemoryConsensus {
     }
 
     private synchronized Entry take(int index, Node node) throws InterruptedException {
-        while ((index == log.size() || node.number == deaf) && !node.isClosed) {
+        while ((index == log.size()
+                        || node.number == deaf
+                        || node.number == late && log.get(index).place() == null)
+                && !node.isClosed) {
             wait();
         }
         return node.isClosed ? null : log.get(index);
