@@ -39,11 +39,12 @@ final class FuzzFrames {
 
     private static final int CONSUMERS = 6;
     private static final int BRANCHES = 4;
-    private static final int ROUNDS = 32;
+    private static final int ROUNDS = 33;
 
     private final FuzzValues values;
     private final FuzzMessages messages;
     private final FuzzAdminRequests administration;
+    private final FuzzShardFrames shards;
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private long sequence;
@@ -57,6 +58,7 @@ final class FuzzFrames {
         this.values = values;
         this.messages = new FuzzMessages(values);
         this.administration = new FuzzAdminRequests(values, messages);
+        this.shards = new FuzzShardFrames(values);
     }
 
     /** The client has got a message. */
@@ -138,6 +140,7 @@ final class FuzzFrames {
             case 27 -> endBranch();
             case 28 -> completeBranch();
             case 29, 30 -> administration.next(lastMessage);
+            case 31 -> shards.next(globalId());
             default -> rest();
         };
     }
@@ -371,7 +374,7 @@ final class FuzzFrames {
                 .request(values.number(9))
                 .session(session())
                 .verb(BranchVerb.values()[values.random().nextInt(7)])
-                .shards(0)
+                .shards(values.oneIn(3) ? (int) values.number(3) : 0)
                 .parts(values.random().nextInt(2))
                 .formatId(1)
                 .putGlobalId(id, 0, id.length)

@@ -53,7 +53,13 @@ final class FuzzingClient implements AutoCloseable {
             if (values.oneIn(10)) {
                 sayWhoItIsNot();
             }
-            socket.hello(version, id, values.random().nextBoolean(), clientId, (int) values.near(HEARTBEAT_MS));
+            socket.hello(
+                    version,
+                    id,
+                    values.random().nextBoolean(),
+                    clientId,
+                    (int) values.near(HEARTBEAT_MS),
+                    !values.oneIn(4));
             socket.read(WelcomeDecoder.TEMPLATE_ID);
             for (int session = 1; session <= 2; session++) {
                 write(frames.openSession(session));

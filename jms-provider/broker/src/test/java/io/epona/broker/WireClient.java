@@ -81,6 +81,12 @@ public final class WireClient implements AutoCloseable {
 
     public WireClient hello(int version, long connectionId, boolean isResumed, String clientId, int heartbeatMs)
             throws IOException {
+        return hello(version, connectionId, isResumed, clientId, heartbeatMs, false);
+    }
+
+    WireClient hello(
+            int version, long connectionId, boolean isResumed, String clientId, int heartbeatMs, boolean routes)
+            throws IOException {
         HelloEncoder hello = new HelloEncoder();
         hello.wrapAndApplyHeader(buffer, 0, header)
                 .magic(Protocol.MAGIC)
@@ -89,7 +95,10 @@ public final class WireClient implements AutoCloseable {
                 .connectionIdHigh(connectionId)
                 .connectionIdLow(connectionId)
                 .heartbeatMs(heartbeatMs)
-                .routes((short) 0)
+                .routes((short) (routes ? 1 : 0))
+                .shard((short) 0)
+                .shardMapId(0)
+                .shardMapVersion(0)
                 .clientId(clientId)
                 .product("test");
         return write(hello.encodedLength());

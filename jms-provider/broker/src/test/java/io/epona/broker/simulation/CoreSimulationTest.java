@@ -49,10 +49,21 @@ class CoreSimulationTest {
     /**
      * The parts of a message, and the rejection of claimed deliveries, which {@code ResumeSimulationTest} and others
      * cover. Fragments end in the transport and never reach the core; {@code ClientBrokerSimulationTest} and {@code
-     * FragmentTest} cover them.
+     * FragmentTest} cover them. The model has one broker, so the frames of shards are left to {@code ClientBrokerSimulationTest} and
+     * {@code FuzzingClientsTest}.
      */
-    private static final Set<String> NOT_ON_THE_WIRE =
-            Set.of("Message", "Values", "HeldRefused", "Fragment", "FragmentsGranted", "FragmentsReceived");
+    private static final Set<String> NOT_ON_THE_WIRE = Set.of(
+            "Message",
+            "Values",
+            "HeldRefused",
+            "Fragment",
+            "FragmentsGranted",
+            "FragmentsReceived",
+            "ShardMapChanged",
+            "ShardMapApplied",
+            "SetShardMap",
+            "ResolveBranch",
+            "CreateSubscription");
 
     private final WireCoverage coverage = new WireCoverage();
     private final ModelTestRunner check = new ModelTestRunner(

@@ -10,6 +10,7 @@ import io.epona.broker.effects.HistoryRescheduledEncoder;
 import io.epona.broker.effects.HistoryRetainedEncoder;
 import io.epona.broker.effects.HistoryTruncatedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.ShardMapSetEncoder;
 import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import java.util.function.IntSupplier;
@@ -44,6 +45,7 @@ final class VersionCheckingEffectSink {
                     HistoryArchivedEncoder.TEMPLATE_ID,
                     HistoryTruncatedEncoder.TEMPLATE_ID,
                     HistoryIndexedEncoder.TEMPLATE_ID -> HistoryArchiveRecordEncoder.VERSION;
+            case ShardMapSetEncoder.TEMPLATE_ID -> 12;
             default -> EffectsSchemaVersions.BASELINE;
         };
     }

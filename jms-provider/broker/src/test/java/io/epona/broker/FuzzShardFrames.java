@@ -1,0 +1,109 @@
+package io.epona.broker;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.CreateSubscriptionEncoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.ResolutionStep;
+import io.epona.protocol.wire.ResolveBranchEncoder;
+import io.epona.protocol.wire.SetShardMapEncoder;
+import io.epona.protocol.wire.ShardMapAppliedEncoder;
+import io.epona.protocol.wire.ShardMapChangedEncoder;
+import java.util.List;
+
+/** Encodes random frames of shards. They make the broker shard 0 of two, and move the destinations that fuzzing clients use. */
+final class FuzzShardFrames {
+    private static final long MAP_ID = 7;
+    private static final int VERSIONS = 6;
+    private static final List<String> RULES = List.of("queue://queue1", "queue://queue2", "topic://topic.*");
+
+    private final FuzzValues values;
+    private final NioBuffer buffer = NioBuffer.growable(1024);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+    FuzzShardFrames(FuzzValues values) {
+        this.values = values;
+    }
+
+    /** @param branchId the global id and qualifier of a branch that may exist */
+    byte[] next(byte[] branchId) {
+        byte[] frame = new byte[Protocol.HEADER_LENGTH + encode(branchId)];
+        buffer.getBytes(0, frame);
+        return frame;
+    }
+
+    private int encode(byte[] branchId) {
+        return switch (values.random().nextInt(12)) {
+            // Only a broker may send this one.
+            case 0 ->
+                new ShardMapChangedEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .shard(shard())
+                        .text(map())
+                        .encodedLength();
+            case 1, 2 ->
+                new ShardMapAppliedEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .mapVersion(values.number(VERSIONS))
+                        .encodedLength();
+            case 3, 4 -> createSubscription();
+            case 5, 6, 7 -> resolveBranch(branchId);
+            default ->
+                new SetShardMapEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .request(values.number(9))
+                        .shard(shard())
+                        .text(map())
+                        .encodedLength();
+        };
+    }
+
+    private short shard() {
+        return (short) values.near(0);
+    }
+
+    /** Shard 1 always has slots, so the broker cannot join as that shard, which would leave it without the well-behaved client's queue. */
+    private String map() {
+        ShardRule rule = ShardRule.onFirstShard(RULES.get(values.random().nextInt(RULES.size())))
+                .moveTo(ShardSets.of(values.oneIn(2) ? List.of(1) : List.of(0, 1)), values.oneIn(2));
+        for (int steps = values.random().nextInt(4); steps > 0; steps--) {
+            rule = rule.advance();
+        }
+        String text = ShardMap.first(MAP_ID, "epona://127.0.0.1:1")
+                .withShard("epona://127.0.0.1:2")
+                .with(rule)
+                .toString();
+        String versioned = values.near(MAP_ID) + " " + values.number(VERSIONS) + text.substring(text.indexOf('\n'));
+        return values.oneIn(10)
+                ? versioned.substring(0, values.random().nextInt(versioned.indexOf("shard 1")))
+                : versioned;
+    }
+
+    private int createSubscription() {
+        return new CreateSubscriptionEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .request(values.number(9))
+                .shared((short) values.random().nextInt(2))
+                .noLocal((short) values.random().nextInt(2))
+                .clientId(values.oneIn(2) ? "" : values.name("unruly-1000-", 1))
+                .subscription(values.name("subscription", 3))
+                .topic(values.name(values.oneIn(10) ? Protocol.TEMPORARY_PREFIX : "topic.", 3))
+                .selector(values.oneIn(4) ? "colour = 1" : values.oneIn(20) ? "'" : "")
+                .encodedLength();
+    }
+
+    private int resolveBranch(byte[] id) {
+        return new ResolveBranchEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .step(ResolutionStep.values()[values.random().nextInt(ResolutionStep.values().length)])
+                .to(shard())
+                .from((int) values.number(3))
+                .formatId(1)
+                .putGlobalId(id, 0, id.length)
+                .putQualifier(id, 0, id.length)
+                .encodedLength();
+    }
+}
