@@ -15,6 +15,7 @@ final class DemoProgressPrinter {
     private long lastConfirmed;
     private double sendingSeconds;
     private String rateAsked = "";
+    private String orderScope = "per producer and queue";
 
     DemoProgressPrinter(PrintWriter out, DeliveryLedger ledger) {
         this.out = out;
@@ -26,6 +27,12 @@ final class DemoProgressPrinter {
         print(
                 "4 consumers (2 acknowledge each message, 2 in transactions), %,d bytes a message",
                 settings.bodyLength());
+        if (settings.shards() > 0) {
+            print(
+                    "The queues are partitioned by %d keys. Each transaction sends to %d of them, across the shards.",
+                    FailoverDemo.PRODUCERS * FailoverDemo.BATCH, FailoverDemo.BATCH);
+            orderScope = "per key";
+        }
         brokers.forEach(line -> print("%s", line));
         print("data:   %s", directory);
         print("");
@@ -63,7 +70,7 @@ final class DemoProgressPrinter {
         count("received", findings.consumed(), "");
         count("lost", findings.lost(), "");
         count("duplicated", findings.duplicated(), "");
-        count("reordered", findings.reordered(), "per producer and queue");
+        count("reordered", findings.reordered(), orderScope);
         count("phantom", findings.phantom(), "rolled back or never sent, and yet received");
         count("torn", findings.torn(), "transactions that arrived in part");
         print("");

@@ -8,11 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The failover demo: four producers and four consumers use four queues over TCP, while their broker, or the leader of a
  * cluster, is killed with SIGKILL and restarted. The clients reconnect by themselves. A ledger then reports lost,
  * duplicated and reordered messages.
+ *
+ * <p>With shards, the queues are partitioned by key, and a shard is added before another is killed. Each producer has
+ * as many keys as a transaction has messages, so its transactions span the shards.
  *
  * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently, stops the broker and removes its
  * directory.
@@ -21,6 +25,10 @@ public final class FailoverDemo implements Closeable {
     static final int PRODUCERS = 4;
     static final int BATCH = 20;
     static final List<String> QUEUES = List.of("queue://demo.1", "queue://demo.2", "queue://demo.3", "queue://demo.4");
+
+    /** The ledger gives each stream to these queues its own {@code JMSXGroupID}. */
+    private static final List<String> PARTITIONED_QUEUES =
+            QUEUES.stream().map(queue -> queue + SentMessages.GROUPS).toList();
 
     private static final long RESUME_LIMIT_MS = 60_000;
     private static final long TICK_MS = 1_000;
@@ -38,7 +46,14 @@ public final class FailoverDemo implements Closeable {
         this.settings = settings;
         directory = Files.createTempDirectory("epona-demo-");
         printer = new DemoProgressPrinter(out, ledger);
-        broker = settings.isCluster()
+        broker = newBroker();
+    }
+
+    private KillableBroker newBroker() throws IOException {
+        if (settings.shards() > 0) {
+            return new ShardedBroker(settings.mainClass(), directory, settings.shards());
+        }
+        return settings.isCluster()
                 ? new BrokerCluster(settings.mainClass(), directory, List.of(), List.of())
                 : new SingleBroker(new DemoBrokerProcess.Launch(
                         settings.mainClass(), directory, FreePortFinder.find(), List.of()));
@@ -55,13 +70,24 @@ public final class FailoverDemo implements Closeable {
         printer.begin(settings, broker.describe(), directory);
         WorkerGroup workers = startCrew(broker.uri());
         workers.awaitBegun();
-        long partMs = settings.duration().toMillis() / (broker.killCount() + 1);
+        boolean isSharded = settings.shards() > 0;
+        long partMs = settings.duration().toMillis() / (broker.killCount() + (isSharded ? 2 : 1));
         work(workers, partMs);
+        if (broker instanceof ShardedBroker shards) {
+            shards.grow(printer::event);
+            work(workers, partMs);
+        }
         for (int i = 0; i < broker.killCount(); i++) {
             outage.brokerKilled(System.nanoTime());
             printer.event(broker.kill());
-            outage.brokerRestarted(System.nanoTime());
-            printer.event(broker.restart());
+            if (isSharded) {
+                // The other shards still confirm sends, until every producer waits for a key of this one.
+                printer.event(broker.restart());
+                outage.brokerRestarted(System.nanoTime());
+            } else {
+                outage.brokerRestarted(System.nanoTime());
+                printer.event(broker.restart());
+            }
             ConditionPoller.expect("sendsResume", () -> outage.isOver() || workers.hasFailed(), RESUME_LIMIT_MS);
             work(workers, partMs);
         }
@@ -70,6 +96,9 @@ public final class FailoverDemo implements Closeable {
         printer.sendingEnded();
         workers.drain();
         workers.stopConsumers();
+        if (broker instanceof ShardedBroker shards) {
+            printer.event(shards.describeAdded());
+        }
         return report(workers);
     }
 
@@ -98,15 +127,19 @@ public final class FailoverDemo implements Closeable {
         DemoWorkload load = new DemoWorkload(
                 new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
         WorkerGroup workers = new WorkerGroup(ledger);
-        for (int i = 0; i < QUEUES.size(); i++) {
-            String queue = QUEUES.get(i);
+        List<String> queues = settings.shards() > 0 ? PARTITIONED_QUEUES : QUEUES;
+        List<String> streamQueues = IntStream.range(0, settings.shards() > 0 ? BATCH : queues.size())
+                .mapToObj(stream -> queues.get(stream % queues.size()))
+                .toList();
+        for (int i = 0; i < queues.size(); i++) {
+            String queue = queues.get(i);
             String name = "consumer-" + (i + 1);
             workers.startConsumer(
                     name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
         }
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);
-            List<SentMessages> streams = load.streams(name, QUEUES);
+            List<SentMessages> streams = load.streams(name, streamQueues);
             workers.startProducer(
                     name, i % 2 == 0 ? new BlockingProducer(load, streams) : new TransactedProducer(load, streams));
         }

@@ -10,7 +10,7 @@ final class SentMessages {
     private static final SendOutcome[] OUTCOMES = SendOutcome.values();
     private static final int INITIAL_CAPACITY = 1024;
     /** At destinations whose names end so, what a producer sends is a group. */
-    private static final String GROUPS = ".groups";
+    static final String GROUPS = ".groups";
 
     private final DeliveryLedger ledger;
     private final int id;

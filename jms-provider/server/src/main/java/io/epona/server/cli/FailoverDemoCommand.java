@@ -36,6 +36,8 @@ import picocli.CommandLine.Spec;
         })
 final class FailoverDemoCommand implements Callable<Integer> {
     private static final int MAX_SIZE = 1 << 20;
+    /** Each shard is a JVM on this machine. */
+    private static final int MAX_SHARDS = 8;
 
     @Spec
     private CommandSpec spec;
@@ -71,6 +73,12 @@ final class FailoverDemoCommand implements Callable<Integer> {
     @Option(names = "--cluster", description = "Start a three-node cluster, and kill its leader twice.")
     private boolean isCluster;
 
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description = "Partition the queues over N - 1 shards, add one more under load, and then kill another.")
+    private Integer shards;
+
     @Option(names = "--keep", description = "Keep the data directory.")
     private boolean isKept;
 
@@ -84,13 +92,26 @@ final class FailoverDemoCommand implements Callable<Integer> {
         requireRange("--duration", durationSeconds, 2, 3_600);
         requireRange("--rate", rate, 0, 1_000_000);
         requireRange("--size", size, 0, MAX_SIZE);
+        if (shards != null) {
+            requireRange("--shards", shards, 2, MAX_SHARDS);
+            if (isCluster || server != null) {
+                throw new ParameterException(
+                        spec.commandLine(), "--shards cannot be combined with --cluster or --server");
+            }
+        }
         PrintWriter out = spec.commandLine().getOut();
         out.println("Epona " + BuildVersion.text() + " demo");
         if (server != null) {
             return killServer(out);
         }
         DemoSettings settings = new DemoSettings(
-                EponaCli.class.getName(), Duration.ofSeconds(durationSeconds), rate, size, isCluster, isKept);
+                EponaCli.class.getName(),
+                Duration.ofSeconds(durationSeconds),
+                rate,
+                size,
+                isCluster,
+                shards == null ? 0 : shards,
+                isKept);
         try (FailoverDemo demo = new FailoverDemo(settings, out)) {
             return run(demo, demo::run);
         }
