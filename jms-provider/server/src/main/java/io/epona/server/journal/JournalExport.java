@@ -130,6 +130,11 @@ final class JournalExport {
     }
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
+        boolean isWhole = filter.isEverything() && !filter.isMessagesOnly();
+        source.shard()
+                .ifPresent(shard -> err.println("journal is that of a shard, and the export has only its part"
+                        + (isWhole ? "" : ", without its identity and the outcomes that other shards may need")
+                        + ": shard=" + shard));
         if (!filter.isMessagesOnly()) {
             state.definitionEntries().forEach(this::printLine);
             if (source.mayHaveUnknownRetention() && !filter.includesHistory()) {

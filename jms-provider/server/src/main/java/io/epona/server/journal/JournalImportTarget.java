@@ -28,6 +28,7 @@ final class JournalImportTarget implements MessageImportTarget {
     private final MessageImportEncoder encoder = new MessageImportEncoder();
     private ExportedBrokerState state;
     private long skippedCount;
+    private boolean isFinished;
 
     private JournalImportTarget(OfflineMessageImporter importer) {
         this.importer = importer;
@@ -102,11 +103,18 @@ final class JournalImportTarget implements MessageImportTarget {
     public void finish() throws IOException {
         importer.finish();
         importer.sync();
+        isFinished = true;
     }
 
     @Override
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
+        if (isFinished && state.shard() != null) {
+            warnings.add((importer.becomesShard(state)
+                            ? "journal is now the exported shard, and must replace it at its address"
+                            : "journal is not new, so it has not become the exported shard")
+                    + ": shard=" + state.shard().shard());
+        }
         if (skippedCount > 0) {
             warnings.add(
                     "messages were skipped, because their topic has no matching subscription: count=" + skippedCount);

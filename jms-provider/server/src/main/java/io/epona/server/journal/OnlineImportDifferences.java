@@ -48,6 +48,13 @@ final class OnlineImportDifferences {
         found.add(
                 "heuristic XA outcomes are lost: outcomes=",
                 state.outcomes().stream().filter(ExportedXaOutcome::isHeuristic).count());
+        if (state.shard() != null) {
+            found.differences.add("the broker does not become the exported shard: shard="
+                    + state.shard().shard());
+        }
+        found.add(
+                "cross-shard transactions are lost on this shard: transactions=",
+                state.crossShardTransactions().size());
         found.add("retained messages that were consumed are lost: messages=", survey.consumedCount());
         found.add(
                 "subscriptions do not receive the history that they had yet to read: subscriptions=",

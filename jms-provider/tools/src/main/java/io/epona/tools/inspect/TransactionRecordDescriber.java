@@ -12,6 +12,7 @@ import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.StoredXid;
+import io.epona.protocol.shard.ShardSets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,6 +44,7 @@ final class TransactionRecordDescriber {
             fields.put("xid", StoredXid.read(effect).toString());
             fields.put("outcome", effect.outcome().name());
             fields.put("completedMs", effect.completedMs());
+            addShards(fields, effect.shards());
         });
         table.add(
                 new BranchForgottenDecoder(),
@@ -70,5 +72,13 @@ final class TransactionRecordDescriber {
         fields.put("xid", StoredXid.read(effect).toString());
         fields.put("clientId", effect.clientId());
         fields.put("producers", String.join(" ", producers));
+        addShards(fields, effect.shards());
+    }
+
+    private static void addShards(Map<String, Object> fields, int shards) {
+        if (shards != 0) {
+            List<Long> numbers = addList(fields, "shards");
+            ShardSets.list(shards).forEach(shard -> numbers.add((long) shard));
+        }
     }
 }

@@ -85,7 +85,7 @@ final class ImportedXaBranchWriter {
         for (ExportedXaOutcome outcome : source.outcomes()) {
             // An outcome would complete a branch of that id in the journal, without applying its work.
             if (!isKnown(outcome.xid()) && !source.branches().containsKey(outcome.xid())) {
-                records.completed(outcome.xid(), outcome.outcome(), outcome.completedMs(), 0);
+                records.completed(outcome.xid(), outcome.outcome(), outcome.completedMs(), outcome.shards());
             }
         }
     }
@@ -110,6 +110,6 @@ final class ImportedXaBranchWriter {
         });
         LongArrayList producers = new LongArrayList();
         branch.producers().forEach(producers::add);
-        records.prepared(number, branch.xid(), branch.origin(), branch.preparedMs(), producers, 0);
+        records.prepared(number, branch.xid(), branch.origin(), branch.preparedMs(), producers, branch.shards());
     }
 }

@@ -10,6 +10,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
+import io.epona.broker.storage.effect.ShardMapRecordEncoder;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
@@ -77,7 +78,9 @@ public final class OfflineMessageImporter implements AutoCloseable {
         });
         recovery.unknownQueues().forEach(queue -> state.destinations().resumeAfter(queue.number()));
         state.router().resumeAfter(state.history().lastRecovered());
-        isNew = state.router().lastNumber() == 0 && state.destinations().lastNumber() == 0;
+        isNew = state.router().lastNumber() == 0
+                && state.destinations().lastNumber() == 0
+                && state.destinations().shards().map() == null;
         effects.open(writer.journal());
     }
 
@@ -113,6 +116,13 @@ public final class OfflineMessageImporter implements AutoCloseable {
                 conflicts.add("xid=" + xid + " (the journal has this branch, or its outcome)");
             }
         }
+        if (!becomesShard(source)) {
+            source.crossShardTransactions()
+                    .forEach(
+                            xid -> conflicts.add(
+                                    "xid=" + xid
+                                            + " (it is a cross-shard transaction, which only a new journal can take over, from a complete export)"));
+        }
         // The progress is a message number, which is meaningless among renumbered messages or another history.
         for (ExportedBrokerState.CatchUp catchUp : source.catchUps()) {
             if (catchUp.subscription().find(state.destinations()) != null
@@ -123,6 +133,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
             }
         }
         return conflicts;
+    }
+
+    /** Whether the import makes this journal the shard that was exported. */
+    public boolean becomesShard(ExportedBrokerState source) {
+        return source.shard() != null && isNew;
     }
 
     /** Creates the destinations and subscriptions, which must have no {@link #conflicts}. */
@@ -235,6 +250,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
         // A replay's progress is a message number, and the clients of another broker do not resume at this one.
         if (isNew) {
             definitions.writeClients(exported);
+        }
+        // Last, so that clients reject a shard whose import was interrupted.
+        if (becomesShard(exported)) {
+            ShardMapRecordEncoder.write(
+                    effects, exported.shard().shard(), exported.shard().map());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Everything in an export but the messages: definitions, XA branches, and the progress of clients and of the broker. */
 public final class ExportedBrokerState {
@@ -29,6 +31,7 @@ public final class ExportedBrokerState {
     private final List<CatchUp> catchUps = new ArrayList<>();
     private final List<ExportedProducer> producers = new ArrayList<>();
     private final List<AttachedConsumer> consumers = new ArrayList<>();
+    private ExportedShard shard;
 
     /** How far a subscription has read its topic's history, as a message number. */
     public record CatchUp(QueueReference subscription, SubscriptionCatchUpProgress progress, long number) {}
@@ -61,8 +64,10 @@ public final class ExportedBrokerState {
 
     /** Adds what lets clients and transaction managers resume. It belongs to no single destination. */
     void addClients(BrokerState state) {
+        ShardMembership membership = state.destinations().shards();
+        shard = membership.map() == null ? null : new ExportedShard(membership.shard(), membership.map());
         for (XaOutcomeTable.XaOutcomeEntry entry : state.branches().outcomes().recorded()) {
-            outcomes.add(new ExportedXaOutcome(entry.xid(), entry.outcome(), entry.completedMs()));
+            outcomes.add(new ExportedXaOutcome(entry.xid(), entry.outcome(), entry.completedMs(), entry.shards()));
         }
         state.history().archive().all().forEach(state.history().gaps()::noteTruncation);
         Set<Long> ids = new TreeSet<>(state.duplicateDetector().producerIds());
@@ -105,6 +110,7 @@ public final class ExportedBrokerState {
                     throw new InvalidImportException("branch is defined twice: xid=" + branch.xid());
                 }
             }
+            case "shard" -> shard = ExportedShard.of(fields);
             case "outcome" -> outcomes.add(ExportedXaOutcome.of(fields));
             case "scheduleProgress" -> firedUntilMs.put(fields.name("name"), fields.number("firedUntil", 0));
             case "catchUp" ->
@@ -136,6 +142,9 @@ public final class ExportedBrokerState {
     /** All other entries, which follow the messages. */
     public List<Map<String, Object>> progressEntries() {
         List<Map<String, Object>> entries = new ArrayList<>();
+        if (shard != null) {
+            entries.add(entry("shard", shard.fields()));
+        }
         branches.values().forEach(branch -> entries.add(entry("branch", branch.fields())));
         outcomes.forEach(outcome -> entries.add(entry("outcome", outcome.fields())));
         firedUntilMs.forEach((name, untilMs) -> {
@@ -163,6 +172,21 @@ public final class ExportedBrokerState {
         entry.put(RECORD, record);
         entry.putAll(fields);
         return entry;
+    }
+
+    /** Null unless this is the complete export of a shard. */
+    public ExportedShard shard() {
+        return shard;
+    }
+
+    /** The cross-shard transactions that are prepared, or whose commit other shards may still ask for. */
+    public List<BranchXid> crossShardTransactions() {
+        return Stream.concat(
+                        branches.values().stream()
+                                .filter(each -> each.shards() != 0)
+                                .map(ExportedXaBranch::xid),
+                        outcomes.stream().filter(each -> each.shards() != 0).map(ExportedXaOutcome::xid))
+                .toList();
     }
 
     public BrokerDefinitions definitions() {

@@ -15,13 +15,15 @@ import java.util.Map;
  *
  * @param producers the ids of the sessions that worked in it
  * @param consumed the numbers of the messages that it has locked
+ * @param shards the set of shards of a cross-shard transaction; usually 0
  */
 public record ExportedXaBranch(
         BranchXid xid,
         BranchOrigin origin,
         long preparedMs,
         List<Long> producers,
-        Map<QueueReference, List<Long>> consumed) {
+        Map<QueueReference, List<Long>> consumed,
+        int shards) {
     static ExportedXaBranch of(XaBranch branch) {
         Map<QueueReference, List<Long>> consumed = new LinkedHashMap<>();
         branch.work()
@@ -29,7 +31,12 @@ public record ExportedXaBranch(
                 .forEach((queue, messages) ->
                         consumed.put(QueueReference.of(queue), List.copyOf(messages.durableNumbers())));
         return new ExportedXaBranch(
-                branch.xid(), branch.origin(), branch.preparedMs(), List.copyOf(branch.producers()), consumed);
+                branch.xid(),
+                branch.origin(),
+                branch.preparedMs(),
+                List.copyOf(branch.producers()),
+                consumed,
+                branch.shards());
     }
 
     static ExportedXaBranch of(ImportedFields fields) throws InvalidImportException {
@@ -45,7 +52,13 @@ public record ExportedXaBranch(
             consumed.put(QueueReference.of(queue), queue.list("numbers", Long.class));
         }
         BranchOrigin origin = new BranchOrigin(fields.connectionId(), fields.clientId(), fields.number("started", 0));
-        return new ExportedXaBranch(fields.xid("xid"), origin, fields.number("prepared", 0), producers, consumed);
+        return new ExportedXaBranch(
+                fields.xid("xid"),
+                origin,
+                fields.number("prepared", 0),
+                producers,
+                consumed,
+                ExportedShard.readShards(fields));
     }
 
     Map<String, Object> fields() {
@@ -64,6 +77,7 @@ public record ExportedXaBranch(
         fields.put(
                 "producers", producers.stream().map(HexFormat.of()::toHexDigits).toList());
         fields.put("consumed", queues);
+        ExportedShard.putShards(fields, shards);
         return fields;
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
@@ -84,6 +86,12 @@ public final class JournalExportSource {
             exported.addHistoryGaps(state);
         }
         return exported;
+    }
+
+    /** The broker's number as a shard; empty if it is none. */
+    public OptionalInt shard() {
+        ShardMembership membership = state.destinations().shards();
+        return membership.map() == null ? OptionalInt.empty() : OptionalInt.of(membership.shard());
     }
 
     /** The prepared branches, oldest first. */
