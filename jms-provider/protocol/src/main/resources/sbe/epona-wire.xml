@@ -586,6 +586,8 @@
     <!-- Backup: a snapshot is the log from start to end, which the broker keeps while the client reads it -->
     <sbe:message name="BeginBackup" id="150" sinceVersion="15">
         <field name="request" id="1" type="uint32" />
+        <!-- 1: send nothing to other clients until EndBackupHold -->
+        <field name="hold" id="2" type="uint8" sinceVersion="17" />
     </sbe:message>
     <sbe:message name="BackupBegun" id="151" sinceVersion="15">
         <field name="request" id="1" type="uint32" />
@@ -616,6 +618,10 @@
     <sbe:message name="BackupCompleted" id="155" sinceVersion="16">
         <field name="request" id="1" type="uint32" />
         <field name="timeMs" id="2" type="int64" />
+    </sbe:message>
+    <sbe:message name="EndBackupHold" id="156" sinceVersion="17">
+        <field name="request" id="1" type="uint32" />
+        <field name="snapshot" id="2" type="int64" />
     </sbe:message>
 
     <!-- Reports: each row has one cell per column -->

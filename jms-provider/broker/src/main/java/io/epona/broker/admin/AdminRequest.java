@@ -71,6 +71,11 @@ public final class AdminRequest {
         responses.whenDurable(task);
     }
 
+    /** See {@link ClientSocket#holdOthers}. Only while the request's frame is handled. */
+    public Runnable holdOtherClients() {
+        return connection.clientSocket().holdOthers();
+    }
+
     /** Writes a response immediately. */
     public void respond(Consumer<ClientSocket> response) {
         if (isCurrent()) {

@@ -304,7 +304,7 @@ public final class BrokerCore {
                 new ScheduleRequestHandler(state, scheduler),
                 reports.with("metricsHistory", new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(indexedJournal, isDurable, loop, clock),
+                new BackupRequestHandler(indexedJournal, policies.shards(), state.effects(), isDurable, loop, clock),
                 shardMaps);
     }
 

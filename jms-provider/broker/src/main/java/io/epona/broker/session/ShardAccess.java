@@ -65,7 +65,7 @@ public final class ShardAccess {
         if (map == null) {
             problem = "broker is not a shard: its data directory is new, or it has not joined yet";
         } else if (map.id() != mapId) {
-            problem = "broker is a shard of another deployment";
+            problem = "broker is a shard of another deployment, or was restored from another backup than the others";
         } else if (shards.shard() != shard) {
             problem = "broker is another shard: found=" + shards.shard();
         } else if (map.version() + 1 < version) {

@@ -33,6 +33,7 @@ final class WireBackupSource implements BackupSource {
         WireConnection.Frame frame = wire.ask(request -> new BeginBackupEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
+                .hold((short) 0)
                 .limit());
         if (frame.error() != null) {
             throw new IOException(frame.error());

@@ -9,9 +9,12 @@ import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.protocol.wire.BeginBackupEncoder;
 import io.epona.protocol.wire.EndBackupEncoder;
+import io.epona.protocol.wire.EndBackupHoldEncoder;
 import io.epona.protocol.wire.ReadBackupEncoder;
 import jakarta.jms.JMSException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
 public final class BackupRequestSender {
@@ -25,8 +28,19 @@ public final class BackupRequestSender {
         this.requests = connection.openSession(false).administration();
     }
 
-    /** Takes a snapshot, which the broker keeps until {@link #end} or until it is no longer read. */
-    public BackupSnapshot begin() throws JMSException {
+    /** The broker's row of the report {@code shard}; empty if it is too old to be one. */
+    public Optional<Map<String, Object>> shardReport() throws JMSException {
+        return connection.protocolVersion() < Protocol.SHARD_VERSION
+                ? Optional.empty()
+                : requests.firstRow("shard", "");
+    }
+
+    /**
+     * Takes a snapshot, which the broker keeps until {@link #end} or until it is no longer read.
+     *
+     * @param isHeld whether a shard sends nothing to other clients until {@link #endHold}
+     */
+    public BackupSnapshot begin(boolean isHeld) throws JMSException {
         if (connection.protocolVersion() < Protocol.BACKUP_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
@@ -39,6 +53,19 @@ public final class BackupRequestSender {
                 (request, buffer, offset, header) -> new BeginBackupEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
+                        .hold((short) (isHeld ? 1 : 0))
+                        .encodedLength());
+    }
+
+    /** @throws JMSException with code {@code EPONA-5003} if the hold had ended earlier */
+    public void endHold(long snapshot) throws JMSException {
+        requests.call(
+                "end backup hold",
+                List.of(),
+                (request, buffer, offset, header) -> new EndBackupHoldEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .snapshot(snapshot)
                         .encodedLength());
     }
 

@@ -201,6 +201,11 @@ public final class ShardMap {
         return ShardSets.lowest(~shards());
     }
 
+    /** The same version as the map of another deployment. */
+    public ShardMap withId(long newId) {
+        return new ShardMap(newId, version, addresses, rules);
+    }
+
     /** The next version, with another shard under the number {@link #nextShard}. */
     public ShardMap withShard(String address) {
         SortedMap<Integer, String> changed = new TreeMap<>(addresses);

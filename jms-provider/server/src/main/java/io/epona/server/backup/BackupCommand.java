@@ -5,6 +5,7 @@ import io.epona.jms.link.Credentials;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
@@ -15,12 +16,16 @@ import io.epona.tools.backup.BackupReader;
 import io.epona.tools.backup.BackupSummary;
 import io.epona.tools.backup.BackupWriter;
 import io.epona.tools.backup.DataDirectoryRestore;
+import io.epona.tools.backup.ShardedBackup;
+import io.epona.tools.backup.ShardedBackupWriter;
 import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +38,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         description = {
-            "Take a consistent, verified backup of a running broker or cluster.",
+            "Take a consistent, verified backup of a running broker or cluster, or of all its shards.",
             "If the directory has an earlier one, only the changes are copied, and it is replaced once the new one is"
                     + " complete."
         },
@@ -68,6 +73,15 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private int verify(BackupProgressPrinter printer) throws IOException {
+        if (ShardedBackup.isIn(directory)) {
+            ShardedBackup backup = ShardedBackup.open(directory);
+            SortedMap<Integer, BackupSummary> summaries = new TreeMap<>();
+            for (int shard : backup.shards()) {
+                summaries.put(
+                        shard, backup.reader(shard, printer.ofShard(shard)).verify());
+            }
+            return printer.finish("backup is intact", summaries, shard -> Map.of());
+        }
         BackupReader reader = BackupReader.open(DataDirectoryRestore.existing(directory), printer);
         return printer.finish("backup is intact", reader.verify(), Map.of());
     }
@@ -79,9 +93,27 @@ public final class BackupCommand implements Callable<Integer> {
         Closeable lock = BackupDirectoryLock.acquire(directory);
         try (lock;
                 RemoteBackupSource source = new RemoteBackupSource(broker)) {
+            Optional<RemoteBackupSource.Membership> membership = source.membership()
+                    .filter(found ->
+                            found.shard() != 0 || found.map().addresses().size() > 1);
+            if (membership.isPresent()) {
+                return backUpShards(broker, membership.get().map(), printer);
+            }
             BackupWriter writer = new BackupWriter(FileSystemDirectory.withPrivateFiles(directory), source, printer);
             BackupSummary summary = writer.run();
             return printer.finish("backup is complete", summary, Map.of("copiedBytes", writer.transferredLength()));
+        }
+    }
+
+    private int backUpShards(BrokerUriAndCredentials broker, ShardMap known, BackupProgressPrinter printer)
+            throws IOException {
+        try (RemoteShards shards = new RemoteShards(broker)) {
+            ShardedBackupWriter writer =
+                    new ShardedBackupWriter(directory, shards.connect(known), shards.sources(), printer::ofShard);
+            return printer.finish(
+                    "backup is complete",
+                    writer.run(printer),
+                    shard -> Map.of("copiedBytes", writer.transferredLength(shard)));
         }
     }
 

@@ -6,10 +6,15 @@ import io.epona.server.text.JsonWriter;
 import io.epona.tools.backup.BackupProgress;
 import io.epona.tools.backup.BackupSummary;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
@@ -21,12 +26,23 @@ final class BackupProgressPrinter implements BackupProgress {
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean isJson;
+    private final String prefix;
     private long nextNs = System.nanoTime() + INTERVAL_NS;
 
     BackupProgressPrinter(CommandLine command, boolean isJson) {
-        this.out = command.getOut();
-        this.err = command.getErr();
+        this(command.getOut(), command.getErr(), isJson, "");
+    }
+
+    private BackupProgressPrinter(PrintWriter out, PrintWriter err, boolean isJson, String prefix) {
+        this.out = out;
+        this.err = err;
         this.isJson = isJson;
+        this.prefix = prefix;
+    }
+
+    /** The progress of one shard, which another thread may report. */
+    BackupProgress ofShard(int shard) {
+        return new BackupProgressPrinter(out, err, isJson, "shard " + shard + ": ");
     }
 
     @Override
@@ -37,7 +53,7 @@ final class BackupProgressPrinter implements BackupProgress {
             err.printf(
                     Locale.ROOT,
                     "%s: %,d of %,d MiB (%d %%)%n",
-                    phase.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    prefix + phase.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                     doneLength / MIB,
                     totalLength / MIB,
                     100 * doneLength / Math.max(1, totalLength));
@@ -47,7 +63,7 @@ final class BackupProgressPrinter implements BackupProgress {
 
     @Override
     public void onWarning(String warning) {
-        err.println("! " + warning);
+        err.println("! " + prefix + warning);
         err.flush();
     }
 
@@ -65,7 +81,18 @@ final class BackupProgressPrinter implements BackupProgress {
      * @param more the fields that follow those of the summary
      */
     int finish(String outcome, BackupSummary summary, Map<String, Object> more) {
-        Map<String, Object> fields = new LinkedHashMap<>();
+        return print(outcome, List.of(fields(Map.of(), summary, more)), List.of(summary), results -> results.get(0));
+    }
+
+    /** Prints a result for each shard, and returns the exit code. */
+    int finish(String outcome, SortedMap<Integer, BackupSummary> summaries, IntFunction<Map<String, Object>> more) {
+        List<Map<String, Object>> results = new ArrayList<>();
+        summaries.forEach((shard, summary) -> results.add(fields(Map.of("shard", shard), summary, more.apply(shard))));
+        return print(outcome, results, List.copyOf(summaries.values()), all -> Map.of("shards", all));
+    }
+
+    private Map<String, Object> fields(Map<String, Object> first, BackupSummary summary, Map<String, Object> more) {
+        Map<String, Object> fields = new LinkedHashMap<>(first);
         fields.put("origin", summary.origin());
         fields.put("time", summary.time().toString());
         fields.put("messages", summary.messageCount());
@@ -73,14 +100,28 @@ final class BackupProgressPrinter implements BackupProgress {
         fields.putAll(more);
         if (isJson) {
             fields.put("findings", summary.findings());
-            out.println(JsonWriter.of(fields));
+        }
+        return fields;
+    }
+
+    private int print(
+            String outcome,
+            List<Map<String, Object>> results,
+            List<BackupSummary> summaries,
+            Function<List<Map<String, Object>>, Map<String, Object>> toJson) {
+        if (isJson) {
+            out.println(JsonWriter.of(toJson.apply(results)));
         } else {
-            out.println(fields.entrySet().stream()
-                    .map(field -> field.getKey() + "=" + field.getValue())
-                    .collect(Collectors.joining(" ", outcome + ": ", "")));
-            summary.findings().forEach(this::onWarning);
+            for (int i = 0; i < results.size(); i++) {
+                out.println(results.get(i).entrySet().stream()
+                        .map(field -> field.getKey() + "=" + field.getValue())
+                        .collect(Collectors.joining(" ", outcome + ": ", "")));
+                summaries.get(i).findings().forEach(this::onWarning);
+            }
         }
         out.flush();
-        return summary.findings().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+        return summaries.stream().allMatch(summary -> summary.findings().isEmpty())
+                ? CliExitCode.OK
+                : CliExitCode.INCOMPLETE;
     }
 }

@@ -7,14 +7,16 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
-import io.epona.tools.backup.BackupSource;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.tools.backup.ShardBackupSource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads snapshots over a client connection, which resumes after a restart or failover. */
-final class RemoteBackupSource implements BackupSource, AutoCloseable {
+final class RemoteBackupSource implements ShardBackupSource, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(RemoteBackupSource.class);
 
     private final ResumableConnection connection;
@@ -33,10 +35,50 @@ final class RemoteBackupSource implements BackupSource, AutoCloseable {
         }
     }
 
+    /** The broker's number and map. */
+    record Membership(int shard, ShardMap map) {}
+
+    /** Empty if the broker is not a shard. */
+    Optional<Membership> membership() throws IOException {
+        try {
+            return requests.shardReport()
+                    .filter(row -> !"".equals(row.get("map")))
+                    .map(row -> new Membership(
+                            ((Long) row.get("shard")).intValue(), ShardMap.parse((String) row.get("map"))));
+        } catch (JMSException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public ShardMap map() throws IOException {
+        return membership()
+                .orElseThrow(() -> new IOException("broker is no longer a shard"))
+                .map();
+    }
+
     @Override
     public BackupSnapshot begin() throws IOException {
+        return begin(false);
+    }
+
+    @Override
+    public BackupSnapshot beginHeld() throws IOException {
+        return begin(true);
+    }
+
+    @Override
+    public void endHold(long snapshot) throws IOException {
         try {
-            return requests.begin();
+            requests.endHold(snapshot);
+        } catch (JMSException e) {
+            throw ofSnapshot(e);
+        }
+    }
+
+    private BackupSnapshot begin(boolean isHeld) throws IOException {
+        try {
+            return requests.begin(isHeld);
         } catch (JMSException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -47,10 +89,14 @@ final class RemoteBackupSource implements BackupSource, AutoCloseable {
         try {
             return requests.read(range);
         } catch (JMSException e) {
-            throw ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())
-                    ? new SnapshotLostException(e.getMessage(), e)
-                    : new IOException(e.getMessage(), e);
+            throw ofSnapshot(e);
         }
+    }
+
+    private static IOException ofSnapshot(JMSException e) {
+        return ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())
+                ? new SnapshotLostException(e.getMessage(), e)
+                : new IOException(e.getMessage(), e);
     }
 
     @Override

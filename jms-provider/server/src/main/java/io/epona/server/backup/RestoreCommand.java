@@ -5,12 +5,15 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.NewDirectoryCheck;
+import io.epona.tools.backup.BackupSummary;
 import io.epona.tools.backup.DataDirectoryRestore;
+import io.epona.tools.backup.ShardedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -26,6 +29,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Verify a backup, and make a data directory from it. Nothing is overwritten.",
             "For a new cluster, restore on one node, and start all nodes, the others with empty directories.",
+            "A backup of several shards is restored with one run for each of them.",
             "The restored broker has a new identity, so its backups need a new directory.",
             "Shut down the original permanently first, or both would deliver the same messages."
         },
@@ -49,6 +53,20 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "Data directory to create; it must be missing or empty.")
     private Path data;
 
+    @Option(names = "--shard", paramLabel = "N", description = "The shard to restore from a backup of several.")
+    private Integer shard;
+
+    @Option(
+            names = "--with-all-shards",
+            description = "Confirm that all other shards are being restored from this backup too.")
+    private boolean isWithAllShards;
+
+    @Option(
+            names = "--alone",
+            description = "Restore this shard beside others that keep their data, and accept that transactions across"
+                    + " shards since the backup lose their part on it.")
+    private boolean isAlone;
+
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
@@ -60,8 +78,12 @@ public final class RestoreCommand implements Callable<Integer> {
         NewDirectoryCheck.rejectMisread(data);
         BackupProgressPrinter printer = new BackupProgressPrinter(spec.commandLine(), isJson);
         try {
+            rejectPartOfBackup();
             rejectInside("a backup", parent -> Files.exists(parent.resolve(DataDirectoryLayout.BACKUP_MANIFEST)));
             rejectInside("a data directory", NewDirectoryCheck::hasJournal);
+            if (ShardedBackup.isIn(backup) || shard != null || isWithAllShards || isAlone) {
+                return restoreShard(ShardedBackup.open(backup), printer);
+            }
             return printer.finish(
                     "restored", DataDirectoryRestore.run(backup, data, printer), Map.of("directory", data.toString()));
         } catch (IOException e) {
@@ -70,14 +92,38 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
+    private void rejectPartOfBackup() throws CommandFailedException {
+        Path absolute = backup.toAbsolutePath().normalize();
+        if (ShardedBackup.isShardDirectory(String.valueOf(absolute.getFileName()))
+                && !Files.exists(backup.resolve(DataDirectoryLayout.BACKUP_MANIFEST))) {
+            throw usage("this is one shard's part of a backup; name the directory above it, which has "
+                    + DataDirectoryLayout.BACKUP_MANIFEST + ", and use --shard: directory=" + backup);
+        }
+    }
+
+    private int restoreShard(ShardedBackup shards, BackupProgressPrinter printer)
+            throws CommandFailedException, IOException {
+        if (shard == null || !shards.shards().contains(shard)) {
+            throw usage("choose one of the backup's shards with --shard, and restore each: shards=" + shards.shards());
+        } else if (isWithAllShards == isAlone) {
+            throw usage("a shard that is restored alone loses its part of later transactions across shards; give either"
+                    + " --with-all-shards and restore all from this backup, or --alone to accept that: shards="
+                    + shards.shards());
+        }
+        BackupSummary summary = shards.restore(shard, data, isWithAllShards, printer);
+        Map<String, Object> fields = new TreeMap<>(Map.of("directory", data.toString(), "shard", shard));
+        return printer.finish("restored", summary, fields);
+    }
+
+    private static CommandFailedException usage(String problem) {
+        return new CommandFailedException(CliExitCode.USAGE, problem, null);
+    }
+
     private void rejectInside(String kind, Predicate<Path> isOfKind) throws CommandFailedException, IOException {
         Optional<Path> enclosing = NewDirectoryCheck.findEnclosing(data, isOfKind);
         if (enclosing.isPresent()) {
-            throw new CommandFailedException(
-                    CliExitCode.USAGE,
-                    "data restored inside " + kind + " is lost with it, use another place: data=" + data + " inside="
-                            + enclosing.get(),
-                    null);
+            throw usage("data restored inside " + kind + " is lost with it, use another place: data=" + data
+                    + " inside=" + enclosing.get());
         }
     }
 }

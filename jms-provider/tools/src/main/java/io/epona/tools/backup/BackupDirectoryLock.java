@@ -28,7 +28,8 @@ public final class BackupDirectoryLock {
             requireOnly(
                     backup,
                     name -> name.equals(BackupDraftFile.NAME)
-                            || BackupSegmentFile.parse(name).isPresent(),
+                            || BackupSegmentFile.parse(name).isPresent()
+                            || ShardedBackup.isShardDirectory(name),
                     "directory is neither empty nor a backup, use another one");
         }
         return lock(backup, "backup");

@@ -19,6 +19,7 @@ import java.util.List;
  */
 record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files) {
     static final String FILE = DataDirectoryLayout.BACKUP_MANIFEST;
+    static final String SHARDED_FORMAT = "epona-backup 2";
 
     private static final String FORMAT = "epona-backup 1";
     private static final String ORIGIN = "origin ";
@@ -40,12 +41,20 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
 
     /** Makes the files' names durable, and then replaces the manifest. */
     void write(StorageDirectory backup) throws IOException {
-        StringBuilder text = new StringBuilder(FORMAT + "\n" + ORIGIN + origin + "\n" + TIME + time + "\n");
+        write(backup, FORMAT + "\n" + text());
+    }
+
+    /** The lines that {@link #parse} reads. */
+    String text() {
+        StringBuilder text = new StringBuilder(ORIGIN + origin + "\n" + TIME + time + "\n");
         files.forEach(file -> text.append(file.name()).append('\n'));
-        text.append(checksumLine(text.toString()));
+        return text.toString();
+    }
+
+    static void write(StorageDirectory backup, String body) throws IOException {
         backup.sync();
         try (BackupDraftFile draft = new BackupDraftFile(backup)) {
-            draft.append(StandardCharsets.ISO_8859_1.encode(text.toString()));
+            draft.append(StandardCharsets.ISO_8859_1.encode(body + checksumLine(body)));
             draft.finish(FILE);
         }
         backup.sync();
@@ -56,8 +65,17 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
         return CHECKSUM + HexFormat.of().formatHex(digest) + "\n";
     }
 
-    /** @throws IOException if it is missing, damaged, or of a later format */
+    /** @throws IOException if it is missing, damaged, or of another format */
     static BackupManifest read(StorageDirectory backup) throws IOException {
+        List<String> lines = readLines(backup);
+        if (!lines.get(0).equals(FORMAT)) {
+            throw new IOException("directory has the backup of several shards, not of one broker: directory=" + backup);
+        }
+        return parse(lines.subList(1, lines.size()));
+    }
+
+    /** The verified lines of a manifest; the first is a known format. */
+    static List<String> readLines(StorageDirectory backup) throws IOException {
         if (!backup.list().contains(FILE)) {
             throw new IOException("no complete backup here, " + FILE + " is missing: directory=" + backup);
         }
@@ -71,15 +89,19 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
         List<String> lines = body.lines().toList();
         if (!text.equals(body + checksumLine(body)) || lines.size() <= HEAD_LINES) {
             throw new IOException("backup is damaged, " + FILE + " fails its checksum: directory=" + backup);
-        } else if (!lines.get(0).equals(FORMAT)) {
+        } else if (!List.of(FORMAT, SHARDED_FORMAT).contains(lines.get(0))) {
             throw new IOException(
                     "backup has an unknown format, use a newer release: directory=" + backup + " " + lines.get(0));
         }
+        return lines;
+    }
+
+    static BackupManifest parse(List<String> lines) {
         return new BackupManifest(
-                lines.get(1).substring(ORIGIN.length()),
-                Instant.parse(lines.get(2).substring(TIME.length())),
+                lines.get(0).substring(ORIGIN.length()),
+                Instant.parse(lines.get(1).substring(TIME.length())),
                 lines.stream()
-                        .skip(HEAD_LINES)
+                        .skip(HEAD_LINES - 1)
                         .map(name -> BackupSegmentFile.parse(name).orElseThrow())
                         .toList());
     }

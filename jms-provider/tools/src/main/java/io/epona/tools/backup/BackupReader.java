@@ -15,8 +15,19 @@ public final class BackupReader {
     private final StorageDirectory backup;
     private final BackupManifest manifest;
     private final BackupProgress progress;
+    private final ManifestSource current;
+
+    /** Reads the manifest that the directory has now. */
+    interface ManifestSource {
+        BackupManifest read() throws IOException;
+    }
 
     BackupReader(StorageDirectory backup, BackupManifest manifest, BackupProgress progress) {
+        this(backup, manifest, progress, () -> BackupManifest.read(backup));
+    }
+
+    BackupReader(StorageDirectory backup, BackupManifest manifest, BackupProgress progress, ManifestSource current) {
+        this.current = current;
         this.backup = backup;
         this.manifest = manifest;
         this.progress = progress;
@@ -80,7 +91,7 @@ public final class BackupReader {
             }
         } catch (NoSuchFileException e) {
             throw new IOException(
-                    BackupManifest.read(backup).equals(manifest)
+                    manifest.equals(current.read())
                             ? "backup is damaged, a file is missing: " + describe(file)
                             : "backup was updated while it was read, run the command again: directory=" + backup,
                     e);

@@ -42,14 +42,23 @@ public final class BackupWriter {
         BackupManifest previous = readPrevious();
         BackupDraftFile.deleteLeftover(backup);
         BackupManifest manifest = copy(previous);
+        BackupSummary summary = verify(manifest);
+        manifest.write(backup);
+        finish(manifest);
+        return summary;
+    }
+
+    BackupSummary verify(BackupManifest manifest) throws IOException {
         BackupReader reader = new BackupReader(backup, manifest, progress);
-        BackupSummary summary;
         try {
-            summary = reader.recover(reader.view());
+            return reader.recover(reader.view());
         } catch (IOException e) {
             throw new IOException(FileErrors.describe(e) + "; check the broker's data with epona journal verify", e);
         }
-        manifest.write(backup);
+    }
+
+    /** Deletes the files of earlier backups, and informs the broker. The new manifest must be durable. */
+    void finish(BackupManifest manifest) throws IOException {
         Set<BackupSegmentFile> needed = new HashSet<>(manifest.files());
         for (BackupSegmentFile file : BackupSnapshotCopier.filesIn(backup)) {
             if (!needed.contains(file)) {
@@ -57,7 +66,6 @@ public final class BackupWriter {
             }
         }
         source.complete(manifest.time().toEpochMilli());
-        return summary;
     }
 
     /** Returns null if no backup was completed here. */
@@ -65,30 +73,47 @@ public final class BackupWriter {
         try {
             return backup.list().contains(BackupManifest.FILE) ? BackupManifest.read(backup) : null;
         } catch (IOException e) {
-            throw new IOException(
-                    FileErrors.describe(e) + " remedy=\"use another directory, or delete " + BackupManifest.FILE + "\"",
-                    e);
+            throw unusableManifest(e);
         }
+    }
+
+    static IOException unusableManifest(IOException cause) {
+        return new IOException(
+                FileErrors.describe(cause) + " remedy=\"use another directory, or delete " + BackupManifest.FILE + "\"",
+                cause);
     }
 
     private BackupManifest copy(BackupManifest previous) throws IOException {
         for (int attempt = 1; ; attempt++) {
             BackupSnapshot snapshot = source.begin();
-            String origin = (snapshot.isClustered() ? CLUSTER : "broker-") + Long.toHexString(snapshot.origin());
-            BackupSnapshotCopier copier = new BackupSnapshotCopier(
-                    backup, source, snapshot, previous == null ? List.of() : previous.files(), progress);
             try {
-                checkOrigin(previous, origin, snapshot);
-                return new BackupManifest(origin, Instant.ofEpochMilli(snapshot.timeMs()), copier.run());
+                return copy(previous, snapshot);
             } catch (SnapshotLostException e) {
-                if (attempt == ATTEMPTS) {
-                    throw new IOException("backup was interrupted " + ATTEMPTS + " times: " + e.getMessage(), e);
-                }
-                progress.onWarning("continuing with a new snapshot: " + e.getMessage());
+                onLost(e, attempt, progress);
             } finally {
-                transferredLength += copier.transferredLength();
                 source.end(snapshot.id());
             }
+        }
+    }
+
+    /** Gives up after the last attempt. */
+    static void onLost(SnapshotLostException cause, int attempt, BackupProgress progress) throws IOException {
+        if (attempt == ATTEMPTS) {
+            throw new IOException("backup was interrupted " + ATTEMPTS + " times: " + cause.getMessage(), cause);
+        }
+        progress.onWarning("continuing with a new snapshot: " + cause.getMessage());
+    }
+
+    /** @param previous null if there is none */
+    BackupManifest copy(BackupManifest previous, BackupSnapshot snapshot) throws IOException {
+        String origin = (snapshot.isClustered() ? CLUSTER : "broker-") + Long.toHexString(snapshot.origin());
+        checkOrigin(previous, origin, snapshot);
+        BackupSnapshotCopier copier = new BackupSnapshotCopier(
+                backup, source, snapshot, previous == null ? List.of() : previous.files(), progress);
+        try {
+            return new BackupManifest(origin, Instant.ofEpochMilli(snapshot.timeMs()), copier.run());
+        } finally {
+            transferredLength += copier.transferredLength();
         }
     }
 

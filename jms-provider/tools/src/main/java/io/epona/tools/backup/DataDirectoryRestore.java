@@ -19,6 +19,19 @@ public final class DataDirectoryRestore {
      * directory stays marked as unfinished, so that a script or a service cannot go on to start an empty broker there.
      */
     public static BackupSummary run(Path backup, Path data, BackupProgress progress) throws IOException {
+        return run(() -> BackupReader.open(existing(backup), progress), data, journal -> {});
+    }
+
+    interface ReaderSource {
+        BackupReader open() throws IOException;
+    }
+
+    /** Changes the restored journal in this directory, before a broker can use it. */
+    interface Amendment {
+        void applyTo(Path journal) throws IOException;
+    }
+
+    static BackupSummary run(ReaderSource backup, Path data, Amendment amendment) throws IOException {
         requireEmpty(data);
         Path unfinished = data.resolve(DataDirectoryLayout.UNFINISHED);
         // The lock is not in the directory that is renamed: Windows renames none that has an open file.
@@ -33,12 +46,13 @@ public final class DataDirectoryRestore {
                     journal.delete(name);
                 }
             }
-            BackupReader reader = BackupReader.open(existing(backup), progress);
+            BackupReader reader = backup.open();
             if (journal.usableSpace() < reader.length()) {
                 throw new IOException("not enough disk space: directory=" + data + " neededBytes=" + reader.length()
                         + " usableBytes=" + journal.usableSpace());
             }
             BackupSummary summary = reader.restoreTo(journal);
+            amendment.applyTo(unfinished);
             // A broker may have started before the directory was marked as unfinished.
             requireEmpty(data);
             new DurableFileOperations().rename(unfinished, data.resolve(DataDirectoryLayout.JOURNAL));

@@ -2,8 +2,10 @@ package io.epona.broker.admin.backup;
 
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.AdminResponseEncoder;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment.SegmentRecords;
@@ -15,14 +17,18 @@ import java.io.IOException;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Serves snapshots of the log to backup clients. No request writes to the journal. Event loop only; the files are read on
- * a background thread.
+ * Serves snapshots of the log to backup clients. Event loop only; the files are read on a background thread.
+ *
+ * <p>A shard <em>holds</em> all output to other clients from its snapshot until the backup has the snapshots of all shards. Shards affect
+ * each other only through clients, so no snapshot then has a consequence of what another one lacks: they form a consistent cut.
  */
 public final class BackupRequestHandler {
     private static final long SYNC_POLL_MS = 5;
 
     private final IndexedJournal indexedJournal;
     private final Journal journal;
+    private final ShardMembership shards;
+    private final JournalEffectWriter effects;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -32,7 +38,14 @@ public final class BackupRequestHandler {
     private int pendingReadCount;
 
     public BackupRequestHandler(
-            IndexedJournal indexedJournal, boolean isDurable, BrokerEventLoop loop, EpochClock clock) {
+            IndexedJournal indexedJournal,
+            ShardMembership shards,
+            JournalEffectWriter effects,
+            boolean isDurable,
+            BrokerEventLoop loop,
+            EpochClock clock) {
+        this.shards = shards;
+        this.effects = effects;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
         this.isDurable = isDurable;
@@ -45,12 +58,20 @@ public final class BackupRequestHandler {
      * The snapshot ends at the append position, not at the durable one: the live records of a segment that was just
      * dropped may have their only copies in between.
      */
-    public void begin(AdminRequest request) throws RequestRejectedException {
+    public void begin(AdminRequest request, boolean isHeld) throws RequestRejectedException {
         request.authorizer().requireBackup();
         if (!isDurable) {
             throw rejection("broker keeps its messages in memory, so there is nothing to back up");
+        } else if (isHeld && shards.map() == null) {
+            throw rejection("broker is not a shard");
+        } else if (!isHeld && shards.map() != null && shards.map().addresses().size() > 1) {
+            throw rejection("broker is one of several shards, which must be backed up together; use epona backup of the"
+                    + " broker's release: shard=" + shards.shard());
         }
         SnapshotLeases.Lease lease = leases.add(journal.oldestPosition(), journal.appendPosition());
+        if (isHeld) {
+            leases.hold(lease, request.holdOtherClients());
+        }
         request.authorizer().audit("backup started", "bytes", lease.end() - lease.start());
         respondWhenSynced(request, lease, clock.time());
     }
@@ -73,6 +94,20 @@ public final class BackupRequestHandler {
                     new BackupSnapshot(lease.id(), isClustered, origin, lease.start(), lease.end(), timeMs);
             request.respond(socket -> AdminResponseEncoder.backupBegun(socket, request.number(), snapshot));
         }
+    }
+
+    /** Succeeds only if no client can have learned anything from this shard since its snapshot. */
+    public void endHold(AdminRequest request, long snapshot) throws RequestRejectedException {
+        request.check(() -> request.authorizer().requireBackup());
+        if (!leases.endHold(snapshot)) {
+            throw rejection("shard has restarted or failed over, or the snapshots of all shards took longer than "
+                    + SnapshotLeases.HOLD_MS + " ms");
+        }
+        if (journal.isReplicated()) {
+            // A successor may be serving clients already. If so, this node cannot commit a record.
+            shards.set(shards.shard(), shards.map(), effects);
+        }
+        request.whenDurable(request::done);
     }
 
     public void read(AdminRequest request, BackupRange range) throws RequestRejectedException {

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class SnapshotLeases {
     static final long LEASE_MS = 60_000;
+    static final long HOLD_MS = 2_000;
     static final int LIMIT = 16;
 
     private static final AsyncLogger LOGGER = AsyncLogger.of(SnapshotLeases.class);
@@ -23,6 +24,7 @@ final class SnapshotLeases {
     private final BrokerEventLoop loop;
     private final Map<Long, Lease> byId = new HashMap<>();
     private final Map<Long, BrokerEventLoop.Timer> expiries = new HashMap<>();
+    private final Map<Long, Runnable> holds = new HashMap<>();
 
     record Lease(long id, long start, long end, JournalReaderPins.Pin pin) {}
 
@@ -42,6 +44,21 @@ final class SnapshotLeases {
         byId.put(lease.id(), lease);
         renew(lease, start);
         return lease;
+    }
+
+    /** Notes a hold of the broker's output, and ends it with the lease or after {@link #HOLD_MS} at the latest. */
+    void hold(Lease lease, Runnable release) {
+        holds.put(lease.id(), release);
+        loop.schedule(HOLD_MS, () -> endHold(lease.id()));
+    }
+
+    /** Returns whether the hold had lasted until now. */
+    boolean endHold(long id) {
+        Runnable release = holds.remove(id);
+        if (release != null) {
+            release.run();
+        }
+        return release != null;
     }
 
     boolean has(long id) {
@@ -74,6 +91,7 @@ final class SnapshotLeases {
 
     /** Returns whether there was such a lease. */
     boolean remove(long id) {
+        endHold(id);
         Lease lease = byId.remove(id);
         if (lease != null) {
             expiries.remove(id).cancel();

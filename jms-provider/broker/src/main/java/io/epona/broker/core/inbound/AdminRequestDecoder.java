@@ -34,6 +34,7 @@ import io.epona.protocol.wire.DeleteScheduleDecoder;
 import io.epona.protocol.wire.DeleteSubscriptionDecoder;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.EndBackupDecoder;
+import io.epona.protocol.wire.EndBackupHoldDecoder;
 import io.epona.protocol.wire.InspectDecoder;
 import io.epona.protocol.wire.ListDestinationsDecoder;
 import io.epona.protocol.wire.ListSubscriptionsDecoder;
@@ -146,6 +147,8 @@ public final class AdminRequestDecoder {
                 decode(connection, new ReadBackupDecoder().wrapAndApplyHeader(buffer, offset, header));
             case EndBackupDecoder.TEMPLATE_ID ->
                 decode(connection, new EndBackupDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case EndBackupHoldDecoder.TEMPLATE_ID ->
+                decode(connection, new EndBackupHoldDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BackupCompletedDecoder.TEMPLATE_ID ->
                 decode(connection, new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case SetShardMapDecoder.TEMPLATE_ID ->
@@ -324,7 +327,13 @@ public final class AdminRequestDecoder {
     }
 
     private void decode(BrokerConnection connection, BeginBackupDecoder frame) {
-        run(connection, frame.request(), request -> request.check(() -> backups.begin(request)));
+        boolean isHeld = frame.hold() == 1;
+        run(connection, frame.request(), request -> request.check(() -> backups.begin(request, isHeld)));
+    }
+
+    private void decode(BrokerConnection connection, EndBackupHoldDecoder frame) {
+        long snapshot = frame.snapshot();
+        run(connection, frame.request(), request -> backups.endHold(request, snapshot));
     }
 
     private void decode(BrokerConnection connection, ReadBackupDecoder frame) {

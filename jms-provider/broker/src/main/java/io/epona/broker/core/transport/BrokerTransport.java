@@ -45,6 +45,10 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final Set<BufferedClientSocket> peers = new LinkedHashSet<>();
     private final List<BufferedClientSocket> dirtyPeers = new ArrayList<>();
     private final List<BufferedClientSocket> flushedPeers = new ArrayList<>();
+    /** While there are any, only these sockets send. A socket is listed once for each of its holds. */
+    private final List<BufferedClientSocket> holders = new ArrayList<>();
+
+    private final Set<BufferedClientSocket> heldPeers = new LinkedHashSet<>();
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
     private final Runnable durable = this::durable;
     private final BlockingWorkThread workThread = new BlockingWorkThread();
@@ -205,6 +209,25 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         return isSaturated && nanoTime() - saturationChangedNs > LONG_SATURATION_NS;
     }
 
+    /** See {@link BufferedClientSocket#holdOthers}. The task must run once. */
+    Runnable holdAllBut(BufferedClientSocket holder) {
+        holders.add(holder);
+        return () -> {
+            holders.remove(holder);
+            heldPeers.forEach(BufferedClientSocket::markDirty);
+            heldPeers.clear();
+        };
+    }
+
+    /** Whether a socket must not send now. If so, it is flushed again when a hold ends. */
+    boolean defers(BufferedClientSocket socket) {
+        boolean isHeld = !holders.isEmpty() && !holders.contains(socket);
+        if (isHeld) {
+            heldPeers.add(socket);
+        }
+        return isHeld;
+    }
+
     void markDirty(BufferedClientSocket socket) {
         dirtyPeers.add(socket);
         requestCycle();
@@ -328,6 +351,8 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         guard(() -> {
             assert core.audit().isEmpty() : "audit failed: " + core.audit();
         });
+        // No backup can rely on its hold now, since it cannot read its snapshot.
+        holders.clear();
         core.stop(code, reason);
         // The core knows only the clients that have completed the handshake.
         last.forEach(BufferedClientSocket::close);

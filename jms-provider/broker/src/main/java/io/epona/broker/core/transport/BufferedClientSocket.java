@@ -28,6 +28,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     private ClientSocketHandler handler;
     private boolean isDirty;
     private boolean isHeldUp;
+    private boolean isClosePending;
     private boolean isClosed;
 
     BufferedClientSocket(
@@ -66,7 +67,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         markDirty();
     }
 
-    private void markDirty() {
+    void markDirty() {
         if (!isDirty) {
             isDirty = true;
             transport.markDirty(this);
@@ -83,11 +84,16 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         return frames.appendToBatch(frame, DeliveryBatchEncoder.TEMPLATE_ID, checksum, message, offset, length);
     }
 
-    /** Sends the buffered frames. */
+    /** Sends the buffered frames, unless they are {@linkplain #holdOthers held}. */
     void flush() {
         isDirty = false;
         if (isClosed) {
             frames.clear();
+            return;
+        } else if (transport.defers(this)) {
+            return;
+        } else if (isClosePending) {
+            close();
             return;
         }
         handler.onSent();
@@ -141,8 +147,14 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     @Override
+    public Runnable holdOthers() {
+        return transport.holdAllBut(this);
+    }
+
+    @Override
     public void close() {
-        if (!isClosed) {
+        isClosePending = true;
+        if (!isClosed && !transport.defers(this)) {
             frames.writeTo(link);
             isClosed = true;
             link.close();

@@ -71,6 +71,11 @@ public interface ClientSocket {
     /** Raises the maximum frame length once the handshake is complete. */
     void onHandshakeComplete();
 
+    /** Keeps the frames for all other sockets from being sent, until the returned task runs. */
+    default Runnable holdOthers() {
+        return () -> {};
+    }
+
     /** Sends the pending frames, then closes. */
     void close();
 

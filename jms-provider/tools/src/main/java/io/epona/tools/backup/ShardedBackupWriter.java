@@ -1,0 +1,188 @@
+package io.epona.tools.backup;
+
+import io.epona.journal.disk.DurableFileOperations;
+import io.epona.journal.disk.FileSystemDirectory;
+import io.epona.journal.disk.StorageDirectory;
+import io.epona.logging.FileErrors;
+import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.tools.backup.BackupSource.SnapshotLostException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+
+/**
+ * Like {@link BackupWriter}, for all shards of a deployment. Their snapshots form a consistent cut, because each shard holds its output
+ * until all have been taken. If one snapshot is lost, all are taken again. The caller locks the directory. Single use; blocks.
+ */
+public final class ShardedBackupWriter {
+    private final Path directory;
+    private final ShardMap map;
+    private final Map<Integer, ? extends ShardBackupSource> sources;
+    private final IntFunction<BackupProgress> progress;
+    private final SortedMap<Integer, BackupWriter> writers = new TreeMap<>();
+
+    private interface ShardStep {
+        void run(int shard) throws IOException;
+    }
+
+    /**
+     * @param sources one for each shard of the map
+     * @param progress that of a shard; those of different shards are called concurrently
+     */
+    public ShardedBackupWriter(
+            Path directory,
+            ShardMap map,
+            Map<Integer, ? extends ShardBackupSource> sources,
+            IntFunction<BackupProgress> progress) {
+        this.directory = directory;
+        this.map = map;
+        this.sources = sources;
+        this.progress = progress;
+    }
+
+    /** See {@link BackupWriter#transferredLength}. */
+    public long transferredLength(int shard) {
+        return writers.get(shard).transferredLength();
+    }
+
+    /** Returns, by shard, once the new backup is verified and durable. */
+    public SortedMap<Integer, BackupSummary> run(BackupProgress warnings) throws IOException {
+        ShardedBackup previous = readPrevious();
+        BackupDraftFile.deleteLeftover(new FileSystemDirectory(directory));
+        for (int shard : map.addresses().keySet()) {
+            new DurableFileOperations().createPrivate(ShardedBackup.directoryOf(directory, shard));
+            BackupDraftFile.deleteLeftover(filesOf(shard));
+            writers.put(shard, new BackupWriter(filesOf(shard), sources.get(shard), progress.apply(shard)));
+        }
+        ShardedBackup backup = null;
+        for (int attempt = 1; backup == null; attempt++) {
+            try {
+                backup = copy(previous);
+            } catch (SnapshotLostException e) {
+                BackupWriter.onLost(e, attempt, warnings);
+            }
+        }
+        SortedMap<Integer, BackupSummary> summaries = new TreeMap<>();
+        // One at a time, since each needs the heap of a broker.
+        for (int shard : writers.keySet()) {
+            try {
+                summaries.put(shard, writers.get(shard).verify(backup.manifest(shard)));
+            } catch (IOException e) {
+                throw ofShard(shard, e);
+            }
+            filesOf(shard).sync();
+        }
+        backup.write();
+        for (int shard = 0; shard < ShardMap.MAX_SHARDS; shard++) {
+            if (writers.containsKey(shard)) {
+                writers.get(shard).finish(backup.manifest(shard));
+            } else {
+                deleteRemoved(shard);
+            }
+        }
+        return summaries;
+    }
+
+    private StorageDirectory filesOf(int shard) {
+        return FileSystemDirectory.withPrivateFiles(ShardedBackup.directoryOf(directory, shard));
+    }
+
+    private ShardedBackup readPrevious() throws IOException {
+        try {
+            return Files.exists(directory.resolve(BackupManifest.FILE))
+                    ? ShardedBackup.open(directory)
+                    : new ShardedBackup(directory, new TreeMap<>());
+        } catch (IOException e) {
+            throw BackupWriter.unusableManifest(e);
+        }
+    }
+
+    private ShardedBackup copy(ShardedBackup previous) throws IOException {
+        Map<Integer, BackupSnapshot> snapshots = new ConcurrentHashMap<>();
+        Map<Integer, BackupManifest> manifests = new ConcurrentHashMap<>();
+        try {
+            requireSameShards();
+            onAll(shard -> snapshots.put(shard, sources.get(shard).beginHeld()));
+            onAll(shard -> sources.get(shard).endHold(snapshots.get(shard).id()));
+            requireSameShards();
+            // Concurrently, because a snapshot expires while it is not read.
+            onAll(shard -> {
+                manifests.put(shard, writers.get(shard).copy(previous.manifest(shard), snapshots.get(shard)));
+                sources.get(shard).end(snapshots.remove(shard).id());
+            });
+        } finally {
+            snapshots.forEach((shard, snapshot) -> sources.get(shard).end(snapshot.id()));
+        }
+        return new ShardedBackup(directory, new TreeMap<>(manifests));
+    }
+
+    /** Shard 0 has each version of the map first. A move may go on: the cut is a state that a crash of all shards could leave. */
+    private void requireSameShards() throws IOException {
+        if (!sources.get(0).map().addresses().equals(map.addresses())) {
+            throw new IOException("a shard was added or removed during the backup, run it again");
+        }
+    }
+
+    /** Runs a step for each shard on a thread of its own, and waits for all. Of several failures, it throws a permanent one. */
+    private void onAll(ShardStep step) throws IOException {
+        SortedMap<Integer, CompletableFuture<Void>> results = new TreeMap<>();
+        for (int shard : writers.keySet()) {
+            results.put(
+                    shard,
+                    CompletableFuture.runAsync(
+                            () -> {
+                                try {
+                                    step.run(shard);
+                                } catch (IOException e) {
+                                    throw new CompletionException(e);
+                                }
+                            },
+                            task -> new Thread(task, "epona-backup-" + shard).start()));
+        }
+        IOException failure = null;
+        for (Map.Entry<Integer, CompletableFuture<Void>> result : results.entrySet()) {
+            try {
+                result.getValue().join();
+            } catch (CompletionException e) {
+                if (failure == null || failure instanceof SnapshotLostException) {
+                    failure = ofShard(result.getKey(), e.getCause());
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private IOException ofShard(int shard, Throwable cause) {
+        String text = (cause instanceof IOException failure ? FileErrors.describe(failure) : cause.toString()) + " "
+                + map.describe(ShardSets.of(shard));
+        return cause instanceof SnapshotLostException
+                ? new SnapshotLostException(text, cause)
+                : new IOException(text, cause);
+    }
+
+    /** Deletes what earlier runs have copied from a shard that was drained since. */
+    private void deleteRemoved(int shard) throws IOException {
+        Path files = ShardedBackup.directoryOf(directory, shard);
+        if (Files.isDirectory(files)) {
+            StorageDirectory removed = filesOf(shard);
+            BackupDraftFile.deleteLeftover(removed);
+            for (BackupSegmentFile file : BackupSnapshotCopier.filesIn(removed)) {
+                removed.delete(file.name());
+            }
+            if (removed.list().isEmpty()) {
+                Files.delete(files);
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.epona.tools.offline;
+
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalOpenException;
+import io.epona.protocol.Durability;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Makes a stopped shard one of another deployment, by appending its map with a new id. */
+public final class DeploymentIdRewriter {
+    private DeploymentIdRewriter() {}
+
+    /**
+     * Blocks until the change is durable.
+     *
+     * @param directory the directory of the segments
+     */
+    public static void run(Path directory, long id) throws IOException {
+        ShardMembership shards = new ShardMembership();
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(
+                JournalConfig.builder(directory).build(),
+                view -> shards.apply(view.type(), view.buffer(), view.offset(), view.position()))) {
+            if (shards.map() == null) {
+                throw new IOException("journal has no shard map: directory=" + directory);
+            }
+            JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
+            effects.open(writer.journal());
+            effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
+            shards.set(shards.shard(), shards.map().withId(id), effects);
+            writer.sync();
+        } catch (JournalOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}
