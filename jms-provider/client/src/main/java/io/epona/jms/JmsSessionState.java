@@ -295,7 +295,7 @@ final class JmsSessionState {
         if (name == null || name.isEmpty()) {
             throw JmsExceptionFactory.of(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: subscription=" + name);
         }
-        protocolSession.consumers().unsubscribe(DestinationValidator.requireSubscription(name));
+        protocolSession.consumers().unsubscribe(connection.clientId(), DestinationValidator.requireSubscription(name));
     }
 
     void commit() throws JMSException {

@@ -2,7 +2,9 @@ package io.epona.jms.admin;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
@@ -28,6 +30,7 @@ final class ShardMapEditor {
     private static final long MAX_POLL_MS = 200;
     private static final int REPORTED_BLOCKERS = 3;
 
+    private final ShardedConnection connection;
     private final ShardFanOut shards;
     private final SessionLock lock;
     private final MoveOptions options;
@@ -37,7 +40,8 @@ final class ShardMapEditor {
         List<String> find() throws JMSException;
     }
 
-    ShardMapEditor(ShardFanOut shards, SessionLock lock, MoveOptions options) {
+    ShardMapEditor(ShardedConnection connection, ShardFanOut shards, SessionLock lock, MoveOptions options) {
+        this.connection = connection;
         this.shards = shards;
         this.lock = lock;
         this.options = options;
@@ -59,8 +63,25 @@ final class ShardMapEditor {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "broker has no shards, add one first with epona shards add");
         }
+        for (int shard : ShardSets.list(map.shards() & ~map.shardsWithSlots())) {
+            if (!shards.isReachable(shard)) {
+                // After an interrupted add it has no map, and rejects clients that route.
+                setDirectly(shard, map.addresses().get(shard), map);
+            }
+        }
         publish(map);
         return finishMove(map);
+    }
+
+    /** Sets the map of a broker to which the connection has no link. */
+    void setDirectly(int shard, String address, ShardMap map) throws JMSException {
+        ResumableConnection link = connection.connectTo(address);
+        try {
+            link.handshake("");
+            new AdminRequests(link.openSession(false)).setShardMap(shard, map);
+        } finally {
+            link.close();
+        }
     }
 
     /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
@@ -145,11 +166,7 @@ final class ShardMapEditor {
                         .filter(line -> line.startsWith("transaction"))
                         .toList());
         String committedAt = Long.toString(ShardState.read(source).lastMessage());
-        await(
-                what,
-                () -> ShardState.backlog(source, committedAt).stream()
-                        .filter(line -> line.startsWith("backlog"))
-                        .toList());
+        await(what, () -> ShardState.backlog(source, committedAt));
     }
 
     private List<String> behind() throws JMSException {

@@ -87,7 +87,7 @@ public final class Shards {
                 map.version(),
                 rows,
                 rules,
-                new ShardMapEditor(shards, session.lock(), MoveOptions.DEFAULT).blockers(map));
+                new ShardMapEditor(connection, shards, session.lock(), MoveOptions.DEFAULT).blockers(map));
     }
 
     /**
@@ -102,7 +102,7 @@ public final class Shards {
         if (canonical == null || address.contains("?") || shards.map() == null && connection.address() == null) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
         }
-        ShardMapEditor editor = new ShardMapEditor(shards, session.lock(), options);
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.lock(), options);
         ShardState first = ShardState.read(shards.on(0));
         ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
         int shard = current.addresses().entrySet().stream()
@@ -167,7 +167,7 @@ public final class Shards {
      */
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
             throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(shards, session.lock(), options);
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.lock(), options);
         ShardMap map = editor.resume();
         if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
             throw JmsExceptionFactory.of(
@@ -185,7 +185,7 @@ public final class Shards {
 
     /** Finishes a change that was interrupted, if there is one. */
     public void resume(MoveOptions options) throws JMSException {
-        new ShardMapEditor(shards, session.lock(), options).resume();
+        new ShardMapEditor(connection, shards, session.lock(), options).resume();
     }
 
     /**
@@ -193,7 +193,7 @@ public final class Shards {
      * stopped. Not even a forced drain removes a shard that has messages.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(shards, session.lock(), options);
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.lock(), options);
         ShardMap map = editor.resume();
         if (shard == 0 || !map.addresses().containsKey(shard)) {
             throw JmsExceptionFactory.of(
@@ -211,14 +211,8 @@ public final class Shards {
         editor.await("shard " + shard + " is not empty", () -> ShardState.backlog(drained, ""));
         ShardMap next = map.withoutShard(shard);
         editor.publish(next);
-        ResumableConnection link = connection.connectTo(map.addresses().get(shard));
-        try {
-            // It then sends the clients that still name it to the others.
-            link.handshake("");
-            new AdminRequests(link.openSession(false)).setShardMap(shard, next);
-        } finally {
-            link.close();
-        }
+        // It then sends the clients that still name it to the others.
+        editor.setDirectly(shard, map.addresses().get(shard), next);
         options.progress().accept("shard " + shard + " is removed");
     }
 }

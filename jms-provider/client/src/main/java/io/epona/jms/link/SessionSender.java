@@ -80,8 +80,13 @@ public final class SessionSender {
         assert lock.isHeld();
         session.checkNotEnded();
         if (!sends.hasRoom()) {
-            sends.awaitRoom(destination.name(), () -> !isAwaited && branchWork.canKeep(message, isTransacted));
+            sends.awaitRoom(destination.name(), () -> !isAwaited && canKeep(message));
         }
+    }
+
+    /** A resume sends a pending rollback after the buffered messages, which it would discard. */
+    private boolean canKeep(EncodedMessageSlice message) {
+        return !(isTransacted && transactions.isRecovering()) && branchWork.canKeep(message, isTransacted);
     }
 
     /**

@@ -62,6 +62,10 @@ public final class SessionTransactionControl {
         return transaction.hasSends() || isRollbackOnly() || !receiving.isRecovering() && !transaction.isEmpty();
     }
 
+    boolean isRecovering() {
+        return receiving.isRecovering();
+    }
+
     /** Why the current transaction can no longer commit; usually null. Lock held. */
     public ErrorCodeAndText rollbackCause() {
         return transaction.rollbackCause();

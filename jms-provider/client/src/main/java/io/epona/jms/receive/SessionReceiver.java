@@ -140,7 +140,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 return delivery;
             }
             consumer.prefetch().onEmpty();
-            if (mayFetch) {
+            // A later message would overtake one that is about to be returned.
+            if (mayFetch && consumer.surplus() != ClientConsumer.Surplus.RETURNING) {
                 consumer.prefetch().requestOne(consumer.number(), writer);
             }
             consumer.prefetch().reportStarved(consumer, writer);

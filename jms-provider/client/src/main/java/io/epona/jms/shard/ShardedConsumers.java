@@ -4,6 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.ConsumerLifecycle;
+import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
@@ -14,6 +15,8 @@ import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -48,8 +51,9 @@ public final class ShardedConsumers {
         ShardedConsumer consumer = new ShardedConsumer(spec);
         boolean isOpen = false;
         try {
-            boolean isDeferrable = shards.all().stream().anyMatch(shards::isConnected)
-                    && (!spec.options().isDurable() || existsAlthoughUnreachable(spec, clientId));
+            boolean isDeferrable = spec.options().isDurable()
+                    ? checkDurable(spec, clientId)
+                    : shards.all().stream().anyMatch(shards::isConnected);
             for (ClientSession session = nextOrRegister(consumer, spec);
                     session != null;
                     session = nextOrRegister(consumer, spec)) {
@@ -64,18 +68,60 @@ public final class ShardedConsumers {
         }
     }
 
-    private boolean existsAlthoughUnreachable(ConsumerDestinationSpec spec, String clientId) throws JMSException {
-        if (shards.all().stream().allMatch(shards::isConnected)) {
+    /** Returns whether all shards have the subscription. If not, rejects what one of them would, before another creates or replaces it. */
+    private boolean checkDurable(ConsumerDestinationSpec spec, String clientId) throws JMSException {
+        if (shards.of(spec.destination()).size() == 1) {
             return false;
         }
-        return shards.first()
-                .administration()
-                .firstRow("subscription", clientId + '\n' + spec.subscription())
-                .filter(row -> row.get("topic").equals(spec.destination())
-                        && row.get("selector").equals(spec.selector())
-                        && row.get("shared").equals(spec.options().isShared())
-                        && row.get("noLocal").equals(spec.options().isNoLocal()))
-                .isPresent();
+        Map<String, Object> known =
+                find(shards.first(), clientId, spec.subscription()).orElse(null);
+        if (known != null
+                && known.get("topic").equals(spec.destination())
+                && known.get("selector").equals(spec.selector())
+                && known.get("shared").equals(spec.options().isShared())
+                && known.get("noLocal").equals(spec.options().isNoLocal())) {
+            return true;
+        }
+        if (known == null) {
+            // Another consumer may be creating it just now, so its copies need not be idle.
+            awaitAllLinked("create subscription=" + spec.subscription());
+        } else if (known.get("shared").equals(spec.options().isShared())) {
+            checkIdle(clientId, spec.subscription());
+        }
+        ConsumerLifecycle home = homeOf(spec.destination(), false).consumers();
+        home.close(home.open(new ConsumerDestinationSpec(
+                spec.kind(), spec.destination(), "", spec.selector(), SubscriptionOptions.PLAIN)));
+        return false;
+    }
+
+    private static Optional<Map<String, Object>> find(ClientSession session, String clientId, String subscription)
+            throws JMSException {
+        return session.administration().firstRow("subscription", clientId + '\n' + subscription);
+    }
+
+    /** Needs all shards. One on which the subscription is idle would delete its messages before another rejects that. */
+    private void checkIdle(String clientId, String subscription) throws JMSException {
+        for (ClientSession session : shards.all()) {
+            if (find(session, clientId, subscription)
+                    .filter(row -> (Long) row.get("consumers") + (Long) row.get("inFlight") > 0)
+                    .isPresent()) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.SUBSCRIPTION_IN_USE,
+                        "subscription has a consumer or messages in flight: subscription=" + subscription + " shard="
+                                + session.shard());
+            }
+        }
+    }
+
+    private ClientSession homeOf(String destination, boolean isQueue) {
+        lock.lock();
+        try {
+            return shards.map() == null
+                    ? shards.first()
+                    : shards.find(shards.map().ruleFor(destination, isQueue).home());
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -149,9 +195,9 @@ public final class ShardedConsumers {
     }
 
     /** Deletes a durable subscription from every shard that has it. All must be reachable. */
-    public void unsubscribe(String subscription) throws JMSException {
+    public void unsubscribe(String clientId, String subscription) throws JMSException {
         if (shards.all().size() > 1) {
-            awaitAllLinked("unsubscribe subscription=" + subscription);
+            checkIdle(clientId, subscription);
         }
         JMSException missing = null;
         boolean isDeleted = false;
@@ -184,16 +230,7 @@ public final class ShardedConsumers {
 
     /** Has the queue's home validate a browser's queue and selector. */
     public void checkBrowser(String queue, String selector) throws JMSException {
-        ClientSession home;
-        lock.lock();
-        try {
-            home = shards.map() == null
-                    ? shards.first()
-                    : shards.find(shards.map().ruleFor(queue, true).home());
-        } finally {
-            lock.unlock();
-        }
-        home.browsing().check(queue, selector);
+        homeOf(queue, true).browsing().check(queue, selector);
     }
 
     /**

@@ -60,7 +60,8 @@ public final class ShardedSession {
             consumers.follow();
             lock.signalResponse();
             return removed.stream()
-                    .noneMatch(session -> session.transactions().hasWork()
+                    .noneMatch(session -> transactions.isUndecided()
+                            || session.transactions().hasWork()
                             || session.transactions().hasUnsettledCommit());
         } finally {
             lock.unlock();

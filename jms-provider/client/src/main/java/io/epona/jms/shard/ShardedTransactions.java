@@ -200,6 +200,11 @@ public final class ShardedTransactions {
         }
     }
 
+    /** Lock held. */
+    boolean isUndecided() {
+        return undecided != null;
+    }
+
     private MultiShardBranch takeUndecided() {
         MultiShardBranch taken = undecided;
         undecided = null;

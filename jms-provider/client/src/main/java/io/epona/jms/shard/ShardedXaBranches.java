@@ -208,6 +208,7 @@ public final class ShardedXaBranches {
     /** Any failure makes the branch rollback-only. Lock held. */
     private void enlist(ClientSession session) throws JMSException {
         BranchPlacements.Placement placement = current;
+        boolean wasEnding = isEnding;
         if (session.branches().work().isActive()) {
             return;
         }
@@ -223,12 +224,12 @@ public final class ShardedXaBranches {
                                         : BranchStart.BEGIN,
                                 timeoutMs);
                 placement.add(session.shard());
-                if (current == placement) {
+                if (current == placement && isEnding == wasEnding) {
                     return;
                 }
                 // Another thread has ended the association meanwhile, without this shard.
-                session.branches().end(placement.xid(), BranchEnd.FAIL);
                 placement.markRollbackOnly("branch was ended during a send");
+                session.branches().end(placement.xid(), BranchEnd.FAIL);
             }
         } catch (JMSException | XAException e) {
             placement.markRollbackOnly(

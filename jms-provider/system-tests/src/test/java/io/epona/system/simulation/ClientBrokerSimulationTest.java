@@ -74,7 +74,12 @@ class ClientBrokerSimulationTest {
             "xa one-phase commit XAER_RMFAIL",
             "xa rollback XA_OK",
             "xa resume XA_OK",
-            "xa recovery");
+            "xa recovery",
+            "shard added",
+            "slots moved",
+            "shard drained",
+            "move interrupted",
+            "resolved in doubt");
 
     private final Set<String> occurred = new TreeSet<>();
     private final Map<Long, Throwable> failures = new LinkedHashMap<>();

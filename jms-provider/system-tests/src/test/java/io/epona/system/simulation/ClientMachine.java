@@ -2,6 +2,7 @@ package io.epona.system.simulation;
 
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.SimulatedRuntimes;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.system.simulation.world.NetworkPath;
 import io.epona.system.simulation.world.SimulatedClientPlatform;
 import io.epona.system.simulation.world.SimulatedNetwork;
@@ -29,7 +30,7 @@ final class ClientMachine {
     /** Starts a new process, which runs the applications of the last one. */
     void start() {
         process = new SimulatedProcess(scheduler);
-        runtime = SimulatedRuntimes.on(new SimulatedClientPlatform(process, network, path));
+        runtime = SimulatedRuntimes.on(newPlatform());
         applications.forEach(application -> application.start(process, runtime));
     }
 
@@ -44,6 +45,10 @@ final class ClientMachine {
 
     SimulatedProcess process() {
         return process;
+    }
+
+    ClientPlatform newPlatform() {
+        return new SimulatedClientPlatform(process, network, path);
     }
 
     EponaRuntime runtime() {

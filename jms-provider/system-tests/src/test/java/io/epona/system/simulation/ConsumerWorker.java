@@ -92,7 +92,11 @@ final class ConsumerWorker implements Worker {
                 throw new IllegalStateException("simulated failure of a listener");
             }
         });
-        Coroutine.await(() -> isToClose(session));
+        // A move waits for unacknowledged messages, so a listener must not wait for the rest of its batch forever.
+        Coroutine.await(() -> isToClose(session)
+                || workload.scenario.has(Feature.SHARD_MOVES)
+                        && !workload.isDraining()
+                        && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS));
     }
 
     /** Returns false if the listener is to throw. */

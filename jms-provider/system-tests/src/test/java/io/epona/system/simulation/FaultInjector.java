@@ -24,7 +24,7 @@ final class FaultInjector {
     private final VirtualScheduler scheduler;
     private final Random random;
     private final SimulatedNetwork network;
-    private final SimulatedBroker broker;
+    private final List<SimulatedBroker> brokers;
     private final List<ClientMachine> machines;
     private final List<Fault> kinds;
     private final int oneInCalls;
@@ -34,13 +34,14 @@ final class FaultInjector {
     private int longOutageCount;
     private boolean isStopped;
 
-    FaultInjector(Workload workload, SimulatedNetwork network, SimulatedBroker broker, List<ClientMachine> machines) {
+    FaultInjector(
+            Workload workload, SimulatedNetwork network, List<SimulatedBroker> brokers, List<ClientMachine> machines) {
         this.workload = workload;
         this.scenario = workload.scenario;
         this.scheduler = workload.scheduler;
         this.random = workload.random;
         this.network = network;
-        this.broker = broker;
+        this.brokers = brokers;
         this.machines = machines;
         kinds = List.copyOf(scenario.faults());
         remainingCount = kinds.isEmpty() ? 0 : 4 + random.nextInt(30);
@@ -50,17 +51,17 @@ final class FaultInjector {
     void start() {
         workload.setBeforeCall(() -> injectSoon(oneInCalls));
         network.onConnected(this::onConnected);
-        broker.onOutOfSpace(() -> {
+        brokers.forEach(broker -> broker.onOutOfSpace(() -> {
             workload.observer.count("broker out of space", "");
-            restart(Fault.FULL_DISK, SimulatedBroker.Stop.KILL, Failure.CRASH);
-        });
+            restart(broker, Fault.FULL_DISK, SimulatedBroker.Stop.KILL, Failure.CRASH);
+        }));
     }
 
     /** Injects no further fault, and runs until the last one has ended. */
     void stop() {
         isStopped = true;
         network.repair();
-        broker.crashAtDiskOperation(0, null);
+        brokers.forEach(broker -> broker.crashAtDiskOperation(0, null));
         do {
             // A disk that is still full may yet stop the broker.
             scheduler.run(Math.max(0, endNs - scheduler.nowNs()));
@@ -150,13 +151,13 @@ final class FaultInjector {
         switch (fault) {
             case PAUSE_CLIENT -> machine.process().pause(begin(fault, outageNs));
             case PARTITION -> machine.path().partition(begin(fault, outageNs));
-            case PAUSE_BROKER -> broker.pause(begin(fault, outageNs));
+            case PAUSE_BROKER -> drawBroker().pause(begin(fault, outageNs));
             case SLOW_LINK -> machine.path().slowDown(logUniform(20_000, 500_000), begin(fault, drawDurationNs()));
             case KILL_CLIENT -> kill(machine);
             case INTERRUPT -> interrupt(machine);
             case CUT, HALF_OPEN, LATE_FRAMES, LATE_HELLO, LATE_RESPONSES ->
                 anyOf(network.socketsOf(machine.process())).ifPresent(socket -> injectInto(socket, fault));
-            default -> injectIntoBroker(fault);
+            default -> injectIntoBroker(drawBroker(), fault);
         }
     }
 
@@ -230,7 +231,13 @@ final class FaultInjector {
         }
     }
 
-    private void injectIntoBroker(Fault fault) {
+    private SimulatedBroker drawBroker() {
+        int shard = random.nextInt(brokers.size());
+        workload.observer.trace("shard=" + shard);
+        return brokers.get(shard);
+    }
+
+    private void injectIntoBroker(SimulatedBroker broker, Fault fault) {
         if (!broker.isRunning()) {
             return;
         }
@@ -245,14 +252,15 @@ final class FaultInjector {
                 scheduler.after(
                         begin(fault, drawDurationNs()), () -> broker.changeUsers(Scenario.users("granted.txt")));
             }
-            case RESTART -> restart(fault, SimulatedBroker.Stop.GRACEFUL, Failure.RESTART);
-            case KILL_BROKER -> crash(() -> restart(fault, SimulatedBroker.Stop.KILL, Failure.CRASH));
-            case POWER_LOSS -> crash(() -> restart(fault, SimulatedBroker.Stop.POWER_LOSS, Failure.POWER_LOSS));
+            case RESTART -> restart(broker, fault, SimulatedBroker.Stop.GRACEFUL, Failure.RESTART);
+            case KILL_BROKER -> crash(broker, () -> restart(broker, fault, SimulatedBroker.Stop.KILL, Failure.CRASH));
+            case POWER_LOSS ->
+                crash(broker, () -> restart(broker, fault, SimulatedBroker.Stop.POWER_LOSS, Failure.POWER_LOSS));
             default -> throw new IllegalArgumentException("no fault of the broker: fault=" + fault);
         }
     }
 
-    private void crash(Runnable crash) {
+    private void crash(SimulatedBroker broker, Runnable crash) {
         if (random.nextBoolean()) {
             crash.run();
         } else {
@@ -260,7 +268,7 @@ final class FaultInjector {
         }
     }
 
-    private void restart(Fault fault, SimulatedBroker.Stop how, Failure failure) {
+    private void restart(SimulatedBroker broker, Fault fault, SimulatedBroker.Stop how, Failure failure) {
         boolean isFailover = scenario.has(Feature.CLUSTER);
         long downNs = begin(fault, VirtualScheduler.ms(5) + drawDurationNs());
         if (isFailover) {

@@ -26,6 +26,10 @@ enum Feature {
     /** An outage outlasts the broker's retention of producers. */
     LONG_OUTAGE,
     CLUSTER,
+    /** Two shards with partitioned and whole destinations, and messages with groups. Each fault of a broker hits one. */
+    SHARDS,
+    /** An operator adds a third shard, moves slots and drains it, and is interrupted. Only with shards. */
+    SHARD_MOVES,
     SHARED_SOCKETS,
     /** The link of the consumers' machine is always slow. Only in a scenario without faults. */
     SLOW_MACHINE,

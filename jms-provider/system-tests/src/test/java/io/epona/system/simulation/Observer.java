@@ -77,7 +77,7 @@ final class Observer {
             onForgotten(e);
         }
         boolean isUnknown = code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERRUPTED;
-        if (!EXPLICABLE.contains(code)) {
+        if (!EXPLICABLE.contains(code) && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
         } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);

@@ -78,6 +78,12 @@ final class RecordingProducer {
         int id = workload.history.send(work, sources, style.survives(workload.scenario.durability()));
         workload.observer.trace("send m" + id + " " + work + " " + style);
         Message message = MessageBodies.create(session, id, style.length());
+        if (workload.uses(Feature.SHARDS, 2)) {
+            String group = "g" + workload.random.nextInt(4);
+            message.setStringProperty("JMSXGroupID", group);
+            workload.history.setGroup(id, group);
+            workload.observer.trace("group " + group);
+        }
         if (style.level() != null) {
             message.setStringProperty(Durability.PROPERTY, style.level().label());
         }

@@ -13,13 +13,13 @@ import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
-import io.epona.system.simulation.world.SimulatedBroker;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -43,11 +43,15 @@ record Scenario(
     static final int MAX_MESSAGE_LENGTH = 2 * MIB;
 
     private static final int HEALTHY_ONE_IN = 4;
+    private static final int FIRST_PORT = 7667;
     private static final int LIMITED_QUEUE_LENGTH = 4;
     private static final long HOUR_MS = 3_600_000;
 
     static Scenario draw(long seed, Random random) {
         Set<Feature> features = subset(Feature.class, random, 2);
+        Optional.ofNullable(System.getProperty("epona.feature"))
+                .map(Feature::valueOf)
+                .ifPresent(features::add);
         Set<Fault> faults = subset(Fault.class, random, 2 + random.nextInt(6));
         if (random.nextBoolean()) {
             features.removeAll(EnumSet.of(Feature.LARGE_MESSAGES, Feature.SMALL_HEAP, Feature.LONG_OUTAGE));
@@ -72,8 +76,10 @@ record Scenario(
         if (features.contains(Feature.SMALL_HEAP)) {
             features.remove(Feature.LARGE_MESSAGES);
         }
-        if (durability == Durability.OS) {
-            // It would undo confirmed acknowledgements.
+        if (!features.contains(Feature.SHARDS)) {
+            features.remove(Feature.SHARD_MOVES);
+        }
+        if (durability == Durability.OS) { // It would undo confirmed acknowledgements.
             faults.remove(Fault.POWER_LOSS);
         }
         if (!features.contains(Feature.PERMISSIONS)) {
@@ -157,11 +163,25 @@ record Scenario(
         }
     }
 
-    /** A URI with these options besides the scenario's own. */
-    String uri(String options) {
-        String second = has(Feature.CLUSTER) ? ",127.0.0.1:" + (SimulatedBroker.PORT + 1) : "";
-        return "epona://127.0.0.1:" + SimulatedBroker.PORT + second + "?heartbeatMs=" + heartbeatMs
-                + "&resumeTimeoutMs=" + resumeTimeoutMs
+    int brokerCount() {
+        if (has(Feature.SHARD_MOVES)) {
+            return 3;
+        }
+        return has(Feature.SHARDS) ? 2 : 1;
+    }
+
+    /** The port of a shard's first node; the second has the next. */
+    static int port(int shard) {
+        return FIRST_PORT + 2 * shard;
+    }
+
+    String address(int shard) {
+        return "epona://127.0.0.1:" + port(shard) + (has(Feature.CLUSTER) ? ",127.0.0.1:" + (port(shard) + 1) : "");
+    }
+
+    /** The URI of a shard, with these options besides the scenario's own. */
+    String uri(int shard, String options) {
+        return address(shard) + "?heartbeatMs=" + heartbeatMs + "&resumeTimeoutMs=" + resumeTimeoutMs
                 + (has(Feature.SHARED_SOCKETS) ? "" : "&connectionsPerSocket=1") + options;
     }
 

@@ -44,7 +44,8 @@ final class Simulation implements AutoCloseable {
     private final Scenario scenario;
     private final VirtualScheduler scheduler;
     private final SimulatedNetwork network;
-    private final SimulatedBroker broker;
+    private final List<SimulatedBroker> brokers = new ArrayList<>();
+    private final ShardOperator shardOperator;
     private final Workload workload;
     private final XaCoordinator coordinator;
     private final List<ClientMachine> machines = new ArrayList<>();
@@ -66,14 +67,18 @@ final class Simulation implements AutoCloseable {
         workload = new Workload(scenario, scheduler, new Observer(scheduler, scenario, trace, occurred));
         coordinator = new XaCoordinator(workload);
         CoreSettings settings = scenario.drawCoreSettings(random);
-        broker = new SimulatedBroker(
-                scheduler,
-                network,
-                settings,
-                scenario.drawJournalConfig(random),
-                Scenario.oneOf(random, List.of(0, 400_000, 400_000)),
-                scenario.has(Feature.CLUSTER));
+        for (int shard = 0; shard < scenario.brokerCount(); shard++) {
+            brokers.add(new SimulatedBroker(
+                    scheduler,
+                    network,
+                    Scenario.port(shard),
+                    settings,
+                    scenario.drawJournalConfig(random),
+                    Scenario.oneOf(random, List.of(0, 400_000, 400_000)),
+                    scenario.has(Feature.CLUSTER)));
+        }
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
+        shardOperator = new ShardOperator(workload, operator);
         trace.accept(scenario + " " + settings.limits());
         scenario.features().forEach(feature -> occurred.add(feature.name()));
     }
@@ -86,15 +91,18 @@ final class Simulation implements AutoCloseable {
     /** @throws AssertionError if a guarantee is violated */
     void run() {
         try {
-            broker.start();
+            brokers.forEach(SimulatedBroker::start);
+            shardOperator.setUp();
             operate("setup", this::setUp);
             startApplications();
-            FaultInjector faults = new FaultInjector(workload, network, broker, machines);
+            FaultInjector faults = new FaultInjector(workload, network, brokers, machines);
             faults.start();
+            shardOperator.start();
             await(producers, () -> producers.stream().allMatch(Worker::isDone));
             faults.stop();
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
+            shardOperator.finish();
             workload.startDraining();
             await(List.of(), () -> applications.stream().allMatch(Application::isDone));
             check();
@@ -167,7 +175,12 @@ final class Simulation implements AutoCloseable {
     private void start(ClientMachine machine, String options, List<Worker> workers) {
         String name = (machines.contains(machine) ? "machine" + machines.indexOf(machine) : "alone") + ".app"
                 + applications.size();
-        Application application = new Application(name, scenario.uri(options), workers, workload, coordinator);
+        Application application = new Application(
+                name,
+                scenario.uri(random.nextInt(Math.min(2, brokers.size())), options),
+                workers,
+                workload,
+                coordinator);
         applications.add(application);
         machine.run(application);
     }
@@ -195,10 +208,10 @@ final class Simulation implements AutoCloseable {
         assertEquals(Set.of(), workload.uncompleted.keySet(), "completion listeners were not called");
         awaitLostConnections();
         if (!scenario.isHealthy() && scenario.durability() == Durability.FSYNC && random.nextBoolean()) {
-            broker.stop(SimulatedBroker.Stop.POWER_LOSS);
+            brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.POWER_LOSS));
             workload.history.onBrokerFailure(Failure.POWER_LOSS);
             scheduler.run(VirtualScheduler.ms(5));
-            broker.start();
+            brokers.forEach(SimulatedBroker::start);
             awaitLostConnections();
         }
         List<String> undelivered = new ArrayList<>();
@@ -206,7 +219,8 @@ final class Simulation implements AutoCloseable {
             XaCoordinator.checkNoneInDoubt(xaResource(connection));
             drain(connection, undelivered);
         });
-        broker.stop(SimulatedBroker.Stop.GRACEFUL);
+        shardOperator.checkEmpty();
+        brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.GRACEFUL));
         scheduler.run(0);
         List<String> violations = new ArrayList<>(workload.history.violations());
         violations.addAll(undelivered);
@@ -241,7 +255,7 @@ final class Simulation implements AutoCloseable {
 
     /** Runs a task on a new connection of the operator, while the applications go on. */
     private void operate(String name, Task task) {
-        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(scenario.uri("")).with(operator.runtime());
+        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(scenario.uri(0, "")).with(operator.runtime());
         Coroutine thread = Coroutine.start(operator.process(), name, () -> {
             try (Connection connection = factory.createXAConnection()) {
                 connection.start();

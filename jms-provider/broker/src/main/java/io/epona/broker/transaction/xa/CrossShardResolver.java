@@ -105,6 +105,9 @@ public final class CrossShardResolver {
                     ShardSets.list(branch.shards()),
                     branch.origin().connection());
             completer.complete(BranchVerb.ROLLBACK, branch.xid(), 0, branch.shards());
+        } else if (!ShardSets.contains(membership.map().shards(), ShardSets.lowest(branch.shards()))) {
+            // A pinned commit would have kept the coordinator from being removed.
+            completer.complete(BranchVerb.ROLLBACK, branch.xid(), 0, branch.shards());
         } else {
             relay.accept(message(ResolutionStep.QUERY, ShardSets.lowest(branch.shards()), branch.xid()));
         }

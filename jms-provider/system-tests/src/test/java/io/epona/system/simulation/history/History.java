@@ -34,6 +34,11 @@ public final class History {
         return message.id;
     }
 
+    /** Makes a message keep its order only with those of its group, which may be on another shard than the rest. */
+    public void setGroup(int id, String group) {
+        messages.get(id).group = group;
+    }
+
     public void receive(Work work, Reader reader, int id) {
         Receipt receipt = new Receipt(messages.get(id), reader, work, ++step);
         receipts.add(receipt);

@@ -109,13 +109,13 @@ final class HistoryChecker {
 
     /** Competing consumers may requeue what they have prefetched at any time, so only an exclusive one sees the order. */
     private void checkOrder() {
-        record Lane(Reader reader, int sender) {}
+        record Lane(Reader reader, int sender, String group) {}
         Map<Lane, SentMessage> latest = new HashMap<>();
         for (Receipt receipt : receipts) {
             SentMessage message = receipt.message();
             Reader reader = receipt.reader();
             if (reader.isExclusive() && message.receiptsFrom(reader.source()).indexOf(receipt) == 0) {
-                SentMessage previous = latest.put(new Lane(reader, message.work.session), message);
+                SentMessage previous = latest.put(new Lane(reader, message.work.session, message.group), message);
                 if (previous != null && previous.id > message.id && !previous.isAtRisk && !message.isAtRisk) {
                     report("out of order, after " + previous, receipt);
                 }

@@ -14,6 +14,8 @@ final class SentMessage {
     final List<Receipt> receipts = new ArrayList<>();
     /** Whether the broker has since failed in a way that the message need not survive. */
     boolean isAtRisk;
+    /** Null for none. */
+    String group;
 
     SentMessage(int id, Work work, List<String> sources, Failure survives) {
         this.id = id;

@@ -26,8 +26,6 @@ import java.util.regex.Pattern;
  * SimulatedCluster}. The journal's writer, its pipeline and the replication run as events of their own.
  */
 public final class SimulatedBroker {
-    /** The port of the first node; the second has the next. */
-    public static final int PORT = 7667;
 
     private static final long START_MS = 1_800_000_000_000L;
     private static final long MAX_PIPELINE_DELAY_NS = VirtualScheduler.ms(20);
@@ -36,6 +34,9 @@ public final class SimulatedBroker {
 
     private final VirtualScheduler scheduler;
     private final SimulatedNetwork network;
+    /** That of the first node; the second has the next. */
+    private final int port;
+
     private final CoreSettings settings;
     private final long diskLatencyNs;
     private final List<SimulatedStore> nodes = new ArrayList<>();
@@ -71,12 +72,14 @@ public final class SimulatedBroker {
     public SimulatedBroker(
             VirtualScheduler scheduler,
             SimulatedNetwork network,
+            int port,
             CoreSettings settings,
             JournalConfig.Builder journalConfig,
             long diskLatencyNs,
             boolean isCluster) {
         this.scheduler = scheduler;
         this.network = network;
+        this.port = port;
         this.settings = settings;
         this.users = settings.users();
         this.diskLatencyNs = diskLatencyNs;
@@ -123,7 +126,7 @@ public final class SimulatedBroker {
         positionWithRoom = journal.appendPosition();
         transport.start(core);
         changeUsers(users);
-        network.listen(PORT + node, transport.endpoint());
+        network.listen(port + node, transport.endpoint());
     }
 
     private Journal openJournal(JournalRecoveryHandler handler) throws JournalOpenException {

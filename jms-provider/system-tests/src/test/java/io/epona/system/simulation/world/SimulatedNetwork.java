@@ -6,10 +6,12 @@ import io.epona.shaded.io.netty.util.concurrent.Promise;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
-/** Connects simulated clients to the broker that listens. No real socket is ever opened. */
+/** Connects simulated clients to the brokers that listen. No real socket is ever opened. */
 public final class SimulatedNetwork {
     private static final int FIRST_CLIENT_PORT = 10_000;
     private static final int CLIENT_PORT_COUNT = 50_000;
@@ -17,9 +19,7 @@ public final class SimulatedNetwork {
     private final VirtualScheduler scheduler;
     private final List<SimulatedSocket> sockets = new ArrayList<>();
     private Consumer<SimulatedSocket> onConnected = socket -> {};
-    private int listeningPort;
-    /** Null while no broker listens. */
-    private Transports.Endpoint listener;
+    private final Map<Integer, Transports.Endpoint> listeners = new HashMap<>();
 
     public SimulatedNetwork(VirtualScheduler scheduler) {
         this.scheduler = scheduler;
@@ -46,17 +46,14 @@ public final class SimulatedNetwork {
     }
 
     void listen(int port, Transports.Endpoint endpoint) {
-        listeningPort = port;
-        listener = endpoint;
+        listeners.put(port, endpoint);
     }
 
     /** Ends a process, and with it its sockets. */
     public void kill(SimulatedProcess process, boolean isSilent) {
         process.kill();
         sockets.forEach(socket -> socket.onKilled(process, isSilent));
-        if (listener != null && loopOf(listener).process() == process) {
-            listener = null;
-        }
+        listeners.values().removeIf(listener -> loopOf(listener).process() == process);
     }
 
     private static SimulatedEventLoop loopOf(Transports.Endpoint endpoint) {
@@ -72,7 +69,7 @@ public final class SimulatedNetwork {
                     || !loopOf(client).process().isAlive()) {
                 return;
             }
-            if (listener == null || address.getPort() != listeningPort) {
+            if (!listeners.containsKey(address.getPort())) {
                 outcome.setFailure(new ConnectException("Connection refused"));
             } else {
                 establish(path, address, client);
@@ -84,6 +81,7 @@ public final class SimulatedNetwork {
 
     /** The broker's kernel accepts, even while its process is paused. */
     private void establish(NetworkPath path, InetSocketAddress address, Transports.Endpoint client) {
+        Transports.Endpoint listener = listeners.get(address.getPort());
         SimulatedStream toBroker = new SimulatedStream(scheduler, path);
         SimulatedStream toClient = new SimulatedStream(scheduler, path);
         toBroker.onRefused(() -> toClient.reset(path.latencyNs()));

@@ -1,0 +1,19 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.session.ClientPlatform;
+import io.epona.protocol.EponaUri;
+import jakarta.jms.JMSException;
+
+/** Gives the simulation access to an administrator on its own platform, which is no public API. */
+public final class SimulatedAdmins {
+    private SimulatedAdmins() {}
+
+    public static EponaAdmin connect(String uri, ClientPlatform platform) throws JMSException {
+        return EponaAdmin.connect(
+                new BrokerUriAndCredentials(EponaUri.parse(uri), Credentials.ANONYMOUS),
+                new SharedClientResources(platform));
+    }
+}

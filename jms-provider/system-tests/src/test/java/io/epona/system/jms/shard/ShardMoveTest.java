@@ -1,0 +1,185 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.jms.destination.EponaTopic;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Adds and drains shards, and moves slots between them. */
+class ShardMoveTest extends ShardedJmsTest {
+    private static final Queue ORDERS = new EponaQueue("orders");
+    private static final Topic NEWS = new EponaTopic("news.sport");
+
+    private Session early;
+    private MessageConsumer earlySubscriber;
+
+    @Override
+    void beforeSharding() throws JMSException {
+        early = connect(uri(0)).createSession();
+        earlySubscriber = early.createConsumer(new EponaTopic("news.#"));
+    }
+
+    @Test
+    void shouldKeepTheOrderOfEachGroupAcrossProducersThroughMovesUnderLoad() throws Exception {
+        AtomicBoolean isOver = new AtomicBoolean();
+        List<Session> producers =
+                List.of(connect(uri(0)).createSession(), connect(uri(1)).createSession());
+        Map<String, List<String>> received = new ConcurrentHashMap<>();
+        connect(uri(1)).createSession().createConsumer(ORDERS).setMessageListener(message -> record(message, received));
+        FutureTask<Integer> load = new FutureTask<>(() -> {
+            int rounds = 0;
+            for (; rounds == 0 || !isOver.get(); rounds++) {
+                sendToGroups(producers.get(rounds % 2), ORDERS, Integer.toString(rounds));
+            }
+            return rounds;
+        });
+        new Thread(load).start();
+        try {
+            place("queue://orders", 0, 1);
+            admin.shards().add(uri(2), MoveOptions.DEFAULT);
+            place("queue://orders", 0, 1, 2);
+            admin.shards().drain(1, MoveOptions.DEFAULT);
+        } finally {
+            isOver.set(true);
+        }
+
+        List<String> expected =
+                IntStream.range(0, load.get()).mapToObj(Integer::toString).toList();
+        await(() -> admin.queue("orders").messages() == 0, "all are consumed");
+        assertEquals(Collections.nCopies(GROUPS, expected), List.copyOf(received.values()));
+        assertEquals(Set.of(0, 2), admin.shards().addresses().keySet());
+        send(connect(uri(1)).createSession(), ORDERS, "through the removed shard", "m");
+    }
+
+    private static void record(Message message, Map<String, List<String>> received) {
+        try {
+            received.computeIfAbsent(message.getStringProperty("JMSXGroupID"), group -> new CopyOnWriteArrayList<>())
+                    .add(message.getBody(String.class));
+        } catch (JMSException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void shouldHoldNewMessagesUntilAnOfflineSubscriberHasTheEarlierOnes() throws Exception {
+        early.createSharedDurableConsumer(NEWS, "archive").close();
+        send(early, NEWS, "g", "before");
+
+        assertFails(ErrorCode.ILLEGAL_STATE, "subscription=archive", () -> moveUntilAssigned("topic://news.#"));
+        send(early, NEWS, "g", "during");
+        stop(1);
+        restart(1);
+        assertEquals("assigned", admin.shards().status().rules().get(0).move());
+        assertTrue(admin.shards().status().blockers().toString().contains("subscription=archive"));
+        MessageConsumer archive = connect(uri(1)).createSession().createSharedDurableConsumer(NEWS, "archive");
+        assertEquals(List.of("before"), receive(archive, 1));
+        assertEquals(List.of("before"), receive(earlySubscriber, 1));
+        assertNull(archive.receiveNoWait());
+
+        admin.shards().resume(MoveOptions.DEFAULT);
+
+        assertEquals(List.of("during"), receive(archive, 1));
+        // The restart has ended its subscription on shard 1, which it renews by itself.
+        await(
+                () -> {
+                    send(early, NEWS, "g", "after");
+                    return earlySubscriber.receiveNoWait() != null;
+                },
+                "wildcard subscriber gets messages of the new shard");
+    }
+
+    /** Lets no timeout but that of the last phase end the move. */
+    private void moveUntilAssigned(String destinations) throws JMSException {
+        while (true) {
+            try {
+                admin.shards().move(destinations, List.of(1), false, IMPATIENT);
+                return;
+            } catch (JMSException e) {
+                if (!e.getMessage().contains("connections")) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldWaitForATransactionThatHasSentToTheSource() throws Exception {
+        Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        send(session, ORDERS, "g", "first");
+
+        assertFails(ErrorCode.ILLEGAL_STATE, "transaction connection=", () -> moveUntilAssigned("queue://orders"));
+        send(session, ORDERS, "g", "second");
+        session.commit();
+
+        assertEquals(List.of(1L, 1L), backlogs());
+        MessageConsumer consumer = early.createConsumer(ORDERS);
+        assertEquals(List.of("first"), receive(consumer, 1));
+        admin.shards().resume(MoveOptions.DEFAULT);
+        assertEquals(List.of("second"), receive(consumer, 1));
+    }
+
+    @Test
+    void shouldForceAMoveButNeverRemoveAShardWithMessages() throws Exception {
+        place("queue://orders", 1);
+        send(early, ORDERS, null, "m");
+        MoveOptions forced = new MoveOptions(Duration.ofSeconds(1), true, line -> {});
+
+        await(
+                () -> assertThrows(JMSException.class, () -> admin.shards().drain(1, forced))
+                        .getMessage()
+                        .contains("shard 1 is not empty"),
+                "drain is blocked by the message");
+
+        assertEquals(List.of(), admin.shards().status().rules());
+        assertEquals(List.of("m"), receive(early.createConsumer(ORDERS), 1));
+        admin.shards().drain(1, MoveOptions.DEFAULT);
+        assertEquals(Set.of(0), admin.shards().addresses().keySet());
+    }
+
+    @Test
+    void shouldEndTheConsumerOfAClientThatCannotRouteWhenItsQueueMoves() throws Exception {
+        MessageConsumer consumer =
+                connect(uri(0) + "?shardRouting=0").createSession().createConsumer(ORDERS);
+
+        place("queue://orders", 1);
+
+        assertFails(ErrorCode.NOT_SUPPORTED, "shard=1 address=" + uri(1), () -> consumer.receive(TIMEOUT_MS));
+    }
+
+    @Test
+    void shouldAddOnlyAnEmptyBroker() throws Exception {
+        try (Connection connection = new EponaConnectionFactory(uri(2)).createConnection()) {
+            send(connection.createSession(), ORDERS, null, "m");
+        }
+
+        assertFails(
+                ErrorCode.ILLEGAL_STATE, "queue://orders", () -> admin.shards().add(uri(2), MoveOptions.DEFAULT));
+        assertFails(ErrorCode.ILLEGAL_STATE, "shard 0", () -> admin.shards().add(uri(0), MoveOptions.DEFAULT));
+        assertFails(ErrorCode.ILLEGAL_STATE, "shard 0", () -> admin.shards().drain(0, MoveOptions.DEFAULT));
+        assertEquals(1, admin.shards().add(uri(1), MoveOptions.DEFAULT));
+    }
+}

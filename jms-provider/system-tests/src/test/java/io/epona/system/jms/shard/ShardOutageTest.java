@@ -1,0 +1,124 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.jms.admin.DurableSubscriptionInfo;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.jms.destination.EponaTopic;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import jakarta.jms.TransactionRolledBackException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Shard 1 is down, or is not the broker that the map names. */
+class ShardOutageTest extends ShardedJmsTest {
+    private static final Queue REMOTE = new EponaQueue("remote");
+    private static final Queue LOCAL = new EponaQueue("local");
+    private static final Topic NEWS = new EponaTopic("news");
+    private static final String SHORT_OUTAGE = "?resumeTimeoutMs=200";
+
+    @BeforeEach
+    void placeDestinations() throws JMSException {
+        place("queue://remote", 1);
+        place("topic://news", 0, 1);
+    }
+
+    @Test
+    void shouldGoOnWithTheOtherShardAndReturnToThisOne() throws Exception {
+        send(connect(uri(0)).createSession(), REMOTE, null, "stored");
+        stop(1);
+        Connection connection = connect(uri(0) + SHORT_OUTAGE);
+        Session session = connection.createSession();
+        MessageConsumer remote = session.createConsumer(REMOTE);
+
+        assertFails(ErrorCode.SEND_TIMED_OUT, "shard=1", () -> send(session, REMOTE, null, "never stored"));
+        send(session, LOCAL, null, "m");
+        assertEquals(List.of("m"), receive(session.createConsumer(LOCAL), 1));
+        connection.createSession().close();
+        restart(1);
+
+        assertEquals(List.of("stored"), receive(remote, 1));
+        assertNull(remote.receiveNoWait());
+        List<Long> sessions = new ArrayList<>();
+        admin.shards().forEachRow(1, "connections", "", row -> sessions.add((Long) row.get("sessions")));
+        assertEquals(Set.of(1L), Set.copyOf(sessions));
+    }
+
+    @Test
+    void shouldRollBackATransactionWhoseShardStaysDown() throws Exception {
+        Session session = connect(uri(0) + SHORT_OUTAGE).createSession(Session.SESSION_TRANSACTED);
+        send(session, LOCAL, null, "undone");
+        send(session, REMOTE, null, "undone");
+        stop(1);
+
+        assertThrows(TransactionRolledBackException.class, session::commit);
+        send(session, LOCAL, null, "done");
+        session.commit();
+
+        restart(1);
+        assertEquals(List.of(1L, 0L), backlogs());
+    }
+
+    @Test
+    void shouldOpenButNeitherCreateNorDeleteADurableSubscription() throws Exception {
+        Session session = connect(uri(0) + SHORT_OUTAGE).createSession();
+        session.createSharedDurableConsumer(NEWS, "old").close();
+        stop(1);
+
+        session.createSharedDurableConsumer(NEWS, "old").close();
+        assertFails(ErrorCode.OUTCOME_UNKNOWN, "shard=1", () -> session.createSharedDurableConsumer(NEWS, "new"));
+        assertFails(ErrorCode.OUTCOME_UNKNOWN, "shard=1", () -> session.unsubscribe("old"));
+
+        restart(1);
+        assertEquals(
+                List.of("old"),
+                admin.durableSubscriptions().list("").stream()
+                        .map(DurableSubscriptionInfo::name)
+                        .toList());
+    }
+
+    @Test
+    void shouldListInPartOnlyOnRequestAndChangeNothing() throws Exception {
+        stop(1);
+
+        assertFails(ErrorCode.SHARD_UNAVAILABLE, "shard=1", () -> admin.destinations(""));
+        List<List<Integer>> leftOut = new ArrayList<>();
+        admin.allowPartialResults(leftOut::add);
+        assertFails(ErrorCode.SHARD_UNAVAILABLE, "shard=1", () -> admin.createQueue("new"));
+        assertNull(admin.queue("new"));
+        assertEquals(List.of(List.of(1)), leftOut);
+    }
+
+    @Test
+    void shouldNotUseABrokerThatHasLostTheShardsData() throws Exception {
+        stop(1);
+        start(1, "empty");
+        Session session = connect(uri(0) + "?resumeTimeoutMs=1000").createSession();
+
+        assertFails(ErrorCode.SEND_TIMED_OUT, "broker is not a shard", () -> send(session, REMOTE, null, "m"));
+        assertFails(ErrorCode.WRONG_SHARD, "lost the data", () -> admin.shards().add(uri(1), MoveOptions.DEFAULT));
+    }
+
+    @Test
+    void shouldFailTheConnectionOnceAllShardsAreOverdue() throws Exception {
+        Session session = connect(uri(0) + SHORT_OUTAGE).createSession();
+        MessageConsumer consumer = session.createConsumer(LOCAL);
+
+        stop(0);
+        stop(1);
+
+        assertFails(ErrorCode.CONNECT_FAILED, "could not be resumed", () -> consumer.receive(TIMEOUT_MS));
+    }
+}

@@ -1,0 +1,166 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.EponaBroker;
+import io.epona.demo.ConditionPoller;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.ErrorCode;
+import io.epona.testing.Ports;
+import jakarta.jms.Connection;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import jakarta.jms.XAConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three embedded brokers, of which the first two are shards. */
+abstract class ShardedJmsTest {
+    static final long TIMEOUT_MS = 10_000;
+    static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(50), false, line -> {});
+    static final int GROUPS = 16;
+
+    private static final int SEGMENT_LENGTH = 256 * 1024;
+
+    @TempDir
+    Path directory;
+
+    EponaAdmin admin;
+    private final int[] ports = {Ports.next(), Ports.next(), Ports.next()};
+    private final EponaBroker[] brokers = new EponaBroker[ports.length];
+    private final List<Connection> connections = new ArrayList<>();
+
+    @BeforeEach
+    void startShards() throws Exception {
+        for (int shard = 0; shard < ports.length; shard++) {
+            start(shard, "shard" + shard);
+        }
+        admin = EponaAdmin.connect(uri(0));
+        beforeSharding();
+        assertEquals(1, admin.shards().add(uri(1), MoveOptions.DEFAULT));
+    }
+
+    void beforeSharding() throws Exception {}
+
+    @AfterEach
+    void stopShards() throws Exception {
+        try {
+            admin.close();
+            for (Connection connection : connections) {
+                connection.close();
+            }
+        } finally {
+            Arrays.stream(brokers).forEach(EponaBroker::close);
+        }
+        assertEquals(
+                List.of(),
+                Arrays.stream(brokers)
+                        .flatMap(broker -> broker.failure().stream())
+                        .toList());
+    }
+
+    void start(int shard, String data) throws Exception {
+        brokers[shard] = EponaBroker.builder()
+                .dataDirectory(directory.resolve(data))
+                .journal(journal -> journal.segmentLength(SEGMENT_LENGTH))
+                .port(ports[shard])
+                .start();
+    }
+
+    void stop(int shard) throws Exception {
+        brokers[shard].close();
+        await(() -> !admin.shards().isReachable(shard), "administrator has lost the shard");
+    }
+
+    void restart(int shard) throws Exception {
+        start(shard, "shard" + shard);
+        await(() -> admin.shards().isReachable(shard), "administrator has reached the shard");
+    }
+
+    String uri(int shard) {
+        return "epona://127.0.0.1:" + ports[shard];
+    }
+
+    void place(String destinations, Integer... shards) throws JMSException {
+        admin.shards().move(destinations, List.of(shards), false, MoveOptions.DEFAULT);
+    }
+
+    /** A started connection that is closed after the test. */
+    XAConnection connect(String uri) throws JMSException {
+        XAConnection connection = new EponaXAConnectionFactory(uri).createXAConnection();
+        connections.add(connection);
+        connection.start();
+        return connection;
+    }
+
+    /** @param group null for none */
+    static void send(Session session, Destination destination, String group, String text) throws JMSException {
+        TextMessage message = session.createTextMessage(text);
+        if (group != null) {
+            message.setStringProperty("JMSXGroupID", group);
+        }
+        session.createProducer(destination).send(message);
+    }
+
+    /** Sends one message to each group. */
+    static void sendToGroups(Session session, Destination destination, String text) throws JMSException {
+        for (int group = 0; group < GROUPS; group++) {
+            send(session, destination, "g" + group, text);
+        }
+    }
+
+    static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
+        List<String> texts = new ArrayList<>();
+        while (texts.size() < count) {
+            Message message = consumer.receive(TIMEOUT_MS);
+            assertNotNull(message, "received=" + texts);
+            texts.add(message.getBody(String.class));
+        }
+        return texts;
+    }
+
+    /** The number of messages on each shard. */
+    List<Long> backlogs() throws JMSException {
+        return admin.shards().status().shards().stream()
+                .map(ShardStatus.Shard::messages)
+                .toList();
+    }
+
+    static void assertFails(ErrorCode code, String text, Executable call) {
+        JMSException failure = assertThrows(JMSException.class, call);
+        assertEquals(code.label(), failure.getErrorCode(), failure.getMessage());
+        assertTrue(failure.getMessage().contains(text), failure.getMessage());
+    }
+
+    static void await(Callable<Boolean> condition, String what) throws Exception {
+        assertTrue(
+                ConditionPoller.await(
+                        () -> {
+                            try {
+                                return condition.call();
+                            } catch (Exception e) {
+                                throw new AssertionError(what, e);
+                            }
+                        },
+                        TIMEOUT_MS),
+                "did not happen in time: " + what);
+    }
+}

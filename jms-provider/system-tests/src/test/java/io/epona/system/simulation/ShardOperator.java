@@ -1,0 +1,169 @@
+package io.epona.system.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.Shards;
+import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.JMSException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/** Sets up the shards of a scenario that has them, changes them while the applications run, and checks that nothing stays in doubt. */
+final class ShardOperator {
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);
+    /** Longer than the shards take to resolve a transaction. */
+    private static final long RESOLUTION_NS = VirtualScheduler.ms(40_000);
+
+    private static final int THIRD = 2;
+    private static final List<List<Integer>> PLACEMENTS =
+            List.of(List.of(0), List.of(1), List.of(0, 1), List.of(0, 1), List.of(0, 1));
+    private static final List<List<Integer>> LATER_PLACEMENTS =
+            List.of(List.of(0), List.of(THIRD), List.of(0, 1), List.of(1, THIRD), List.of(0, 1, THIRD));
+
+    private final Workload workload;
+    private final Scenario scenario;
+    private final ClientMachine machine;
+    private Coroutine changes;
+
+    private interface Step {
+        void run(Shards shards) throws JMSException;
+    }
+
+    ShardOperator(Workload workload, ClientMachine machine) {
+        this.workload = workload;
+        this.scenario = workload.scenario;
+        this.machine = machine;
+    }
+
+    void setUp() {
+        operate("set up shards", shards -> {
+            shards.add(scenario.address(1), MoveOptions.DEFAULT);
+            for (String destinations : List.of(
+                    "queue://sink",
+                    "queue://solo",
+                    "queue://competed",
+                    "queue://refusing",
+                    "queue://blocking",
+                    "queue://denied",
+                    "queue://revocable",
+                    "topic://news",
+                    "topic://shop.#")) {
+                shards.move(destinations, Scenario.oneOf(workload.random, PLACEMENTS), false, MoveOptions.DEFAULT);
+            }
+        });
+    }
+
+    /** Starts the changes. They concern the queues that have consumers, without which no move ends. */
+    void start() {
+        if (!scenario.has(Feature.SHARD_MOVES)) {
+            return;
+        }
+        changes = Coroutine.start(machine.process(), "shard operator", () -> {
+            repeat("shard added", shards -> shards.add(scenario.address(THIRD), options()));
+            for (int left = 1 + workload.random.nextInt(4); left > 0; left--) {
+                String queue = "queue://"
+                        + (workload.uses(Feature.COMPETING_CONSUMERS, 3) ? Source.COMPETED : Source.SOLO).label();
+                List<Integer> targets = Scenario.oneOf(workload.random, LATER_PLACEMENTS);
+                repeat("slots moved", shards -> shards.move(queue, targets, false, options()));
+            }
+            if (workload.random.nextBoolean()) {
+                repeat("shard drained", shards -> {
+                    shards.resume(options());
+                    if (shards.addresses().containsKey(THIRD)) {
+                        shards.drain(THIRD, options());
+                    }
+                });
+            }
+        });
+    }
+
+    /** A short timeout interrupts the change while it waits. */
+    private MoveOptions options() {
+        return new MoveOptions(
+                Duration.ofMillis(Scenario.oneOf(workload.random, List.of(20, 1_000, 20_000))), false, line -> {
+                    workload.observer.trace(line);
+                    workload.beforeCall();
+                });
+    }
+
+    private void repeat(String outcome, Step step) {
+        while (true) {
+            Coroutine.delay(workload.random.nextLong(VirtualScheduler.ms(300)));
+            try {
+                run(step);
+                workload.observer.count(outcome, "");
+                return;
+            } catch (JMSException e) {
+                workload.observer.count("move interrupted", e.getMessage());
+            }
+        }
+    }
+
+    private void run(Step step) throws JMSException {
+        // Not closed in a finally block: that would also run when the run ends.
+        EponaAdmin admin = SimulatedAdmins.connect(scenario.uri(0, ""), machine.newPlatform());
+        try {
+            step.run(admin.shards());
+        } catch (JMSException e) {
+            admin.close();
+            throw e;
+        }
+        admin.close();
+    }
+
+    /** Runs until the changes are complete, and the shards have resolved all that the faults have left in doubt. */
+    void finish() {
+        if (changes != null && !workload.scheduler.runUntil(changes::isOver, TIMEOUT_NS)) {
+            throw changes.stuck("change of the shards does not end after the faults have");
+        }
+        operate(
+                "await resolution",
+                shards -> await(() -> shards.status().shards().stream()
+                        .filter(shard -> shard.inDoubt() > 0)
+                        .toList()));
+    }
+
+    /** Fails if a shard has any message, transaction or pinned outcome left. */
+    void checkEmpty() {
+        operate(
+                "check shards",
+                shards -> await(() -> {
+                    List<Object> rows = new ArrayList<>();
+                    for (int shard : shards.addresses().keySet()) {
+                        shards.forEachRow(shard, "shardBacklog", "", rows::add);
+                    }
+                    return rows;
+                }));
+    }
+
+    private void await(Callable<List<?>> remains) {
+        long startNs = workload.scheduler.nowNs();
+        try {
+            for (List<?> left = remains.call(); !left.isEmpty(); left = remains.call()) {
+                assertTrue(workload.scheduler.nowNs() - startNs < RESOLUTION_NS, "not resolved: " + left);
+                Coroutine.delay(VirtualScheduler.ms(500));
+            }
+        } catch (Exception e) {
+            throw new AssertionError("shards cannot be read", e);
+        }
+        if (workload.scheduler.nowNs() - startNs > VirtualScheduler.ms(2_000)) {
+            workload.observer.count("resolved in doubt", "");
+        }
+    }
+
+    private void operate(String name, Step step) {
+        if (scenario.has(Feature.SHARDS)) {
+            Coroutine thread = Coroutine.start(machine.process(), name, () -> run(step));
+            if (!workload.scheduler.runUntil(thread::isOver, TIMEOUT_NS)) {
+                throw thread.stuck("call does not end without a fault");
+            }
+        }
+    }
+}
