@@ -3,6 +3,9 @@
 # 1 for a single broker; 3, 5 or 7 for a cluster. An upgrade cannot change it.
 replicas: 3
 
+# The number of shards, each with so many replicas. An upgrade can raise it.
+shards: 1
+
 image:
   # Required: the image that you have built from the archive's Containerfile.
   repository: ""
@@ -19,11 +22,13 @@ users:
   secret: ""
   # Whether that Secret also has a permissions file, with the key rights.txt.
   permissions: false
+  # Required for several shards: a Secret with the keys username and password of an administrator, who joins them.
+  adminSecret: ""
 
 tls:
   # false leaves the traffic of clients and between nodes in plaintext.
   enabled: true
-  # Required if enabled: a Secret with the keys tls.crt and tls.key, and for a cluster ca.crt.
+  # Required if enabled: a Secret with the keys tls.crt and tls.key, and for a cluster or several shards ca.crt.
   secret: ""
 
 # Further settings, as in a configuration file. The chart sets host, port, data, users, rights, probe.*, the certificates,

@@ -1,10 +1,18 @@
 {{/* The name of the StatefulSet. Kubernetes appends 11 characters to it in a label of at most 63. */}}
 {{- define "epona.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-epona" .Release.Name) (contains "epona" .Release.Name) -}}
+{{- $name := include "epona.uncheckedName" . -}}
 {{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" $name) -}}
 {{- fail (printf "choose a release name that starts with a letter, has no dots and is shorter: name=%s maxLength=52" $name) -}}
 {{- end -}}
 {{- $name -}}
+{{- end }}
+
+{{- define "epona.uncheckedName" -}}
+{{- ternary .Release.Name (printf "%s-epona" .Release.Name) (contains "epona" .Release.Name) -}}
+{{- end }}
+
+{{- define "epona.image" -}}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 {{- end }}
 
 {{- define "epona.selector" -}}

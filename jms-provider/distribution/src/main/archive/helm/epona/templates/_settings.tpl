@@ -31,6 +31,24 @@ EPONA_CLUSTER_TLS_TRUST: /etc/epona/tls/ca.crt
 {{- end }}
 {{- end }}
 
+{{/* Takes the chart's context, and the keys of the values that the pod has unchanged. */}}
+{{- define "epona.podSettings" -}}
+{{- $values := (first .).Values -}}
+securityContext:
+  {{- toYaml $values.podSecurityContext | nindent 2 }}
+{{- with $values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+{{- range $key := rest . }}
+{{- with get $values $key }}
+{{ dict $key . | toYaml }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Rejects values that would leave the broker open by accident, or stall a rolling update. */}}
 {{- define "epona.validate" -}}
 {{- if not .Values.image.repository -}}

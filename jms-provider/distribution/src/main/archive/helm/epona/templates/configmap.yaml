@@ -1,3 +1,5 @@
+{{- include "epona.eachShard" (list . "epona.configmap") -}}
+{{- define "epona.configmap" -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,3 +14,4 @@ data:
   epona.properties: {{ get .data "epona.properties" | toJson }}
   {{- end }}
   {{- end }}
+{{- end }}

@@ -1,3 +1,5 @@
+{{- include "epona.eachShard" (list . "epona.networkpolicy") -}}
+{{- define "epona.networkpolicy" -}}
 {{- if .Values.networkPolicy.enabled -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -20,6 +22,11 @@ spec:
       {{- with .Values.networkPolicy.clientsFrom }}
       from:
         {{- toYaml . | nindent 8 }}
+        {{- if gt (int $.Values.shards) 1 }}
+        - podSelector:
+            matchLabels:
+              {{- include "epona.joinSelector" $.Root | nindent 14 }}
+        {{- end }}
       {{- end }}
     - ports:
         - port: probes
@@ -27,4 +34,5 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,5 @@
+{{- include "epona.eachShard" (list . "epona.poddisruptionbudget") -}}
+{{- define "epona.poddisruptionbudget" -}}
 {{- /* For a single broker, a budget could only block the draining of its machine. */ -}}
 {{- if gt (int .Values.replicas) 1 -}}
 apiVersion: policy/v1
@@ -10,4 +12,5 @@ spec:
   selector:
     matchLabels:
       {{- include "epona.selector" . | nindent 6 }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,5 @@
+{{- include "epona.eachShard" (list . "epona.podmonitor") -}}
+{{- define "epona.podmonitor" -}}
 {{- if .Values.metrics.podMonitor -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -22,4 +24,5 @@ spec:
         - targetLabel: instance
           sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_name]
           separator: /
+{{- end }}
 {{- end }}

@@ -1,3 +1,5 @@
+{{- include "epona.eachShard" (list . "epona.services") -}}
+{{- define "epona.services" -}}
 # Gives each pod a DNS name. Nodes must find each other before any of them is ready.
 apiVersion: v1
 kind: Service
@@ -35,4 +37,5 @@ spec:
     - name: clients
       port: 7667
       targetPort: clients
+{{- end }}
 {{- end }}

@@ -1,3 +1,5 @@
+{{- include "epona.eachShard" (list . "epona.statefulset") -}}
+{{- define "epona.statefulset" -}}
 {{- include "epona.validate" . -}}
 {{- $isCluster := gt (int .Values.replicas) 1 -}}
 apiVersion: apps/v1
@@ -35,19 +37,7 @@ spec:
       enableServiceLinks: false
       # A graceful shutdown waits for the final fsync. In maintenance, sleep ignores SIGTERM.
       terminationGracePeriodSeconds: {{ if .Values.maintenance }}1{{ else }}120{{ end }}
-      securityContext:
-        {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . | quote }}
-        {{- end }}
-      {{- end }}
-      {{- range $key := list "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
-      {{- with get $.Values $key }}
-      {{- dict $key . | toYaml | nindent 6 }}
-      {{- end }}
-      {{- end }}
+      {{- include "epona.podSettings" (list . "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName") | trim | nindent 6 }}
       {{- if $isCluster }}
       {{- $sameRelease := dict "matchLabels" (include "epona.selector" . | fromYaml) }}
       {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $sameRelease }}
@@ -63,7 +53,7 @@ spec:
       {{- end }}
       containers:
         - name: epona
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          image: {{ include "epona.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           {{- if .Values.maintenance }}
           command: [sleep, infinity]
@@ -185,3 +175,4 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size | quote }}
+{{- end }}

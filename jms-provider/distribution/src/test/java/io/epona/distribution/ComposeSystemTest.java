@@ -1,21 +1,29 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
 import io.epona.distribution.ContainerSandbox.Container;
 import io.epona.distribution.ContainerSpec.Mount;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.EponaUri;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the services of the Compose files as {@code docker-compose config} resolves them, which needs no engine. */
@@ -50,6 +58,64 @@ class ComposeSystemTest {
                             .map(port -> port.text("host_ip"))
                             .toList());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compose.yaml, 2, 1", "compose.yaml, 3, 1", "compose.yaml, 4, 1", CLUSTER + ", 2, 3", CLUSTER + ", 3, 3"
+    })
+    void shouldJoinTheShardsOfAProfileEachWithItsOwnVolume(String file, int shards, int nodes) throws Exception {
+        YamlNode services = resolve(file, "--profile=shards-" + shards);
+
+        YamlNode join = services.at("join-" + shards);
+        List<String> addresses = new ArrayList<>(List.of(join.text("environment", "EPONA_URL")));
+        join.at("command").items().forEach(address -> addresses.add(address.text()));
+        Set<String> volumes = new HashSet<>();
+        for (String address : addresses) {
+            for (EponaUri.Host host : EponaUri.parse(address).hosts()) {
+                YamlNode service = services.at(host.name());
+                volumes.add(service.at("volumes").items().get(0).text("source"));
+                assertTrue(
+                        host.port() == 7667
+                                || service.at("command").items().stream()
+                                        .anyMatch(word -> word.text().equals("--port=" + host.port())),
+                        address);
+            }
+        }
+        assertEquals(shards, addresses.size());
+        assertEquals(shards * nodes, volumes.size());
+        assertEquals(shards * nodes + 1, services.texts().size());
+    }
+
+    @Test
+    void shouldJoinShardsOnlyOnce() throws Exception {
+        try (EponaBroker first = broker("first");
+                EponaBroker second = broker("second")) {
+            assertEquals(0, join(first, second.uri()).exitCode());
+            ShellCommand again = join(first, second.uri(), "not-an-address");
+
+            assertNotEquals(0, again.exitCode());
+            assertEquals(List.of("shard has joined already: address=" + second.uri()), again.out());
+            try (EponaAdmin admin = EponaAdmin.connect(second.uri())) {
+                assertEquals(
+                        Map.of(0, first.uri(), 1, second.uri()), admin.shards().addresses());
+            }
+        }
+    }
+
+    private EponaBroker broker(String name) throws BrokerStartException {
+        return EponaBroker.builder()
+                .dataDirectory(directory.resolve(name))
+                .port(0)
+                .journal(journal -> journal.segmentLength(1 << 20))
+                .start();
+    }
+
+    private ShellCommand join(EponaBroker first, String... addresses) throws IOException {
+        List<String> words = new ArrayList<>(List.of("sh", image.home() + "/lib/join-shards.sh"));
+        words.addAll(List.of(addresses));
+        String path = image.home() + "/bin:" + System.getenv("PATH");
+        return ShellCommand.start(
+                directory, Map.of("PATH", path, "EPONA_URL", first.uri()), words.toArray(new String[0]));
     }
 
     @Test
@@ -113,10 +179,12 @@ class ComposeSystemTest {
         assertEquals(0, send.exitCode(), () -> send.err() + sandbox.logs());
     }
 
-    private YamlNode resolve(String file) throws IOException, InterruptedException {
+    private YamlNode resolve(String file, String... options) throws IOException, InterruptedException {
         ShellCommand.assumeInstalled("docker-compose");
         String path = image.home().resolve("compose").resolve(file).toString();
-        return YamlNode.documents(ShellCommand.run(directory, "docker-compose", "-f", path, "config"))
+        List<String> words = new ArrayList<>(List.of("docker-compose", "-f", path, "config"));
+        words.addAll(1, List.of(options));
+        return YamlNode.documents(ShellCommand.run(directory, words.toArray(new String[0])))
                 .get(0)
                 .at("services");
     }

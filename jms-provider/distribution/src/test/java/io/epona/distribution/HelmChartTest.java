@@ -26,6 +26,7 @@ class HelmChartTest {
             strings = {
                 "replicas=3",
                 "maintenance=true",
+                "shards=2,users.adminSecret=a,image.pullSecrets={a},nodeSelector.a=b,metrics.enabled=true,metrics.podMonitor=true",
                 "replicas=1,users.enabled=false,tls.enabled=false,networkPolicy.enabled=false",
                 "replicas=7,users.permissions=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
                         + "metrics.podMonitorLabels.a=b,podAnnotations.a=b,service.annotations.a=b,nodeSelector.a=b,"
@@ -47,6 +48,9 @@ class HelmChartTest {
         "storage.size=20GB, size",
         "logLevel=loud, logLevel",
         "replicas=2, replicas",
+        "shards=0, shards",
+        "shards=17, shards",
+        "shards=2, users.adminSecret",
         "replica=3, replica"
     })
     void shouldRejectUnsafeOrMistypedValues(String value, String error) throws Exception {
@@ -95,6 +99,51 @@ class HelmChartTest {
         }
         assertEquals(
                 "/var/lib/epona", container.at("volumeMounts").named("data").text("mountPath"));
+    }
+
+    @Test
+    void shouldAddShardsWithoutChangingTheFirstAndJoinThem() throws Exception {
+        RenderedChart one = RenderedChart.of(directory, REQUIRED);
+        RenderedChart three = RenderedChart.of(directory, REQUIRED + ",shards=3,users.adminSecret=admin");
+
+        assertTrue(three.manifests().containsAll(one.manifests()));
+        assertEquals(3 * one.manifests().size() + 1, three.manifests().size());
+        assertEquals(
+                List.of("epona", "epona-shard1", "epona-shard2"),
+                three.all("StatefulSet").stream()
+                        .map(set -> set.text("spec", "selector", "matchLabels", "app.kubernetes.io/instance"))
+                        .toList());
+        List<String> uris = three.all("ConfigMap").stream()
+                .map(map -> map.text("data", "uri"))
+                .toList();
+        YamlNode join = three.all("Job")
+                .get(0)
+                .at("spec", "template", "spec", "containers")
+                .items()
+                .get(0);
+        assertTrue(join.at("env").named("EPONA_URL").text("value").startsWith(one.uri() + "?"));
+        assertEquals(uris.subList(1, 3), join.at("args").value());
+    }
+
+    @Test
+    void shouldLetTheJoinReachShardsThatAdmitOnlySomeClients() throws Exception {
+        RenderedChart chart = RenderedChart.of(
+                directory,
+                REQUIRED
+                        + ",shards=2,users.adminSecret=admin,networkPolicy.clientsFrom[0].podSelector.matchLabels.a=b");
+
+        YamlNode labels = chart.all("Job").get(0).at("spec", "template", "metadata", "labels");
+        assertEquals(
+                List.of(labels, labels),
+                chart.all("NetworkPolicy").stream()
+                        .map(policy -> policy.at("spec", "ingress")
+                                .items()
+                                .get(1)
+                                .at("from")
+                                .items()
+                                .get(1))
+                        .map(peer -> peer.at("podSelector", "matchLabels"))
+                        .toList());
     }
 
     @Test

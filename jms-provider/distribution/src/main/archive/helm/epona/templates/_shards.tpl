@@ -1,0 +1,39 @@
+{{/*
+Takes the chart's context and a template, and renders that for each shard as if it were a release of its own: shard 0 under the
+release's name, the others as RELEASE-shardN. So no selector matches another shard's pods, and adding a shard changes no pod.
+*/}}
+{{- define "epona.eachShard" -}}
+{{- range $shard := until (int ((first .).Values.shards | default 1)) -}}
+{{- with include "epona.onShard" (append $ $shard) -}}
+{{- if $shard }}{{ "\n---\n" }}{{ end }}{{ . }}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
+{{/* Takes the chart's context, a template and the number of a shard. */}}
+{{- define "epona.onShard" -}}
+{{- $root := first . -}}
+{{- $name := ternary $root.Release.Name (printf "%s-shard%d" $root.Release.Name (last .)) (eq (last .) 0) -}}
+{{- $release := merge (dict "Name" $name) $root.Release -}}
+{{- include (index . 1) (dict "Values" $root.Values "Chart" $root.Chart "Release" $release "Root" $root) -}}
+{{- end }}
+
+{{/* The labels of the pod that joins the shards. */}}
+{{- define "epona.joinSelector" -}}
+app.kubernetes.io/name: epona-join
+app.kubernetes.io/instance: {{ printf "%s-join" .Release.Name | quote }}
+{{- end }}
+
+{{/* Rejects shards that cannot be joined, and an upgrade that would remove one by accident. */}}
+{{- define "epona.validateShards" -}}
+{{- if and (gt (int .Values.shards) 1) .Values.users.enabled (not .Values.users.adminSecret) -}}
+{{- fail "set users.adminSecret to a Secret with the username and password of an administrator, who joins the shards" -}}
+{{- else if .Release.IsUpgrade -}}
+{{- range $shard := untilStep (int (.Values.shards | default 1)) 16 1 -}}
+{{- $name := include "epona.onShard" (list $ "epona.uncheckedName" $shard) -}}
+{{- if lookup "v1" "ConfigMap" $.Release.Namespace $name -}}
+{{- fail (printf "to lower shards, first run epona shards drain, and delete the shard's ConfigMap: shard=%d configMap=%s" $shard $name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
