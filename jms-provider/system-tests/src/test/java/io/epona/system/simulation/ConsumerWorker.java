@@ -96,6 +96,7 @@ final class ConsumerWorker implements Worker {
         Coroutine.await(() -> isToClose(session)
                 || workload.scenario.has(Feature.SHARD_MOVES)
                         && !workload.isDraining()
+                        && session.hasUnsettled()
                         && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS));
     }
 

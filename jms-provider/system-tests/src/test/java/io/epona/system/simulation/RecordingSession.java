@@ -71,6 +71,10 @@ final class RecordingSession {
         return connection.isUsable() && !isInDoubt;
     }
 
+    boolean hasUnsettled() {
+        return !unsettled.isEmpty();
+    }
+
     /** A call has failed in a way that leaves the state of the current work open. */
     void giveUp() {
         isInDoubt = true;
