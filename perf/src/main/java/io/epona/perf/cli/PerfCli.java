@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             HardwareLimitsCommand.class,
             FootprintBenchmarkCommand.class,
             BacklogBenchmarkCommand.class,
+            ShardsBenchmarkCommand.class,
             FailoverBenchmarkCommand.class,
             ReplayBenchmarkCommand.class,
             SearchBenchmarkCommand.class,

@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code series} command: runs several workloads against one broker, which then has to warm up only once. */
@@ -100,17 +98,6 @@ final class SeriesCommand implements Callable<Integer> {
                 .matcher(options)
                 .replaceAll(share -> Long.toString(
                         Math.max(1, Math.round(closedLoopPerS * Double.parseDouble(share.group(1)) / PERCENT))));
-        WorkloadOptions parsed = new WorkloadOptions();
-        try {
-            new CommandLine(parsed)
-                    .setCaseInsensitiveEnumValuesAllowed(true)
-                    .parseArgs(
-                            absolute.isBlank()
-                                    ? new String[0]
-                                    : absolute.strip().split(" +"));
-        } catch (ParameterException e) {
-            throw new PerfCommandException(PerfExitCode.USAGE, e.getMessage() + ": step=" + options, e);
-        }
-        return parsed.toWorkload();
+        return WorkloadOptions.parse(absolute);
     }
 }

@@ -9,7 +9,9 @@ import io.epona.perf.workload.MessageSettings;
 import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.ProducerSettings;
 import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Command-line options that define a workload. */
 final class WorkloadOptions {
@@ -102,6 +104,18 @@ final class WorkloadOptions {
     private int groups;
 
     @Option(
+            names = "--hot-group",
+            paramLabel = "PERCENT",
+            defaultValue = "0",
+            description = "With --groups: send this share of the messages to one group (default: ${DEFAULT-VALUE}).")
+    private int hotPercent;
+
+    @Option(
+            names = "--partitioned",
+            description = "The destinations are partitioned over shards: verify order within each group only.")
+    private boolean isPartitioned;
+
+    @Option(
             names = "--customers",
             defaultValue = "0",
             description = "Number of values of the property 'customer', used round-robin; 0: none (default:"
@@ -183,6 +197,20 @@ final class WorkloadOptions {
                     + " ${DEFAULT-VALUE}).")
     private double drainS;
 
+    /** Parses the options of one step of a command, separated by spaces. */
+    static BenchmarkWorkload parse(String options) throws PerfCommandException {
+        WorkloadOptions parsed = new WorkloadOptions();
+        try {
+            new CommandLine(parsed)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .parseArgs(
+                            options.isBlank() ? new String[0] : options.strip().split(" +"));
+        } catch (ParameterException e) {
+            throw new PerfCommandException(PerfExitCode.USAGE, e.getMessage() + ": step=" + options, e);
+        }
+        return parsed.toWorkload();
+    }
+
     /** @throws PerfCommandException if a value is out of range or options conflict */
     BenchmarkWorkload toWorkload() throws PerfCommandException {
         return toWorkload(rate);
@@ -200,8 +228,9 @@ final class WorkloadOptions {
             return new BenchmarkWorkload(
                     new ProducerSettings(producers, ratePerS, window, transaction, !isNonPersistent, limit),
                     new ConsumerSettings(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
-                    new BenchmarkDestinationSettings(isTopic, places),
-                    new MessageSettings(MessageSizeDistribution.parse(size), priorities, groups, customers, body),
+                    new BenchmarkDestinationSettings(isTopic, places, isPartitioned),
+                    new MessageSettings(
+                            MessageSizeDistribution.parse(size), priorities, groups, hotPercent, customers, body),
                     durations(),
                     isXa,
                     cutIntervalS,

@@ -12,6 +12,8 @@ public final class MessagePlan {
     private final List<Integer> priorities;
     private final int parts;
     private final int groups;
+    private final int hotPercent;
+    private final boolean isOrderedByGroup;
     private final boolean hasDisconnects;
 
     /** The plan of a workload. */
@@ -20,6 +22,8 @@ public final class MessagePlan {
         priorities = workload.messageSettings().priorities();
         parts = workload.partitions();
         groups = workload.messageSettings().groups();
+        hotPercent = workload.messageSettings().hotPercent();
+        isOrderedByGroup = groups > 0 && workload.destinations().isPartitioned();
         hasDisconnects = workload.cutIntervalS() > 0;
     }
 
@@ -34,19 +38,23 @@ public final class MessagePlan {
         return destinationCount == 1 ? 0 : (int) (sequence % destinationCount);
     }
 
-    /** The index of the priority. Order is guaranteed within a lane, but not across lanes. */
+    /** Order is guaranteed within a lane, but not across lanes: a priority and, on a partitioned destination, a group. */
     public int lane(long sequence) {
+        return priorityIndex(sequence) + (isOrderedByGroup ? group(sequence) * priorities.size() : 0);
+    }
+
+    private int priorityIndex(long sequence) {
         return priorities.size() == 1 ? 0 : (int) (sequence / destinationCount % priorities.size());
     }
 
     /** The number of lanes. */
     public int lanes() {
-        return priorities.size();
+        return priorities.size() * (isOrderedByGroup ? groups : 1);
     }
 
     /** The JMS priority. */
     public int priority(long sequence) {
-        return priorities.get(lane(sequence));
+        return priorities.get(priorityIndex(sequence));
     }
 
     /** The partition: the index of the destination's consumer whose selector matches the message. */
@@ -61,7 +69,13 @@ public final class MessagePlan {
 
     /** The group number. Call only if {@link #hasGroups} is true. */
     public int group(long sequence) {
-        return (int) (sequence / destinationCount / priorities.size() / parts % groups);
+        long turn = sequence / destinationCount / priorities.size() / parts;
+        if (hotPercent == 0) {
+            return (int) (turn % groups);
+        }
+        // The hot group's turns are spread evenly, and the other turns go round all groups.
+        long hotTurns = turn * hotPercent / 100;
+        return (turn + 1) * hotPercent / 100 > hotTurns ? 0 : (int) ((turn - hotTurns) % groups);
     }
 
     /** Whether consumers get disconnected, so that messages may be redelivered late and to other consumers. */

@@ -9,11 +9,17 @@ import java.util.Map;
  * @param sizes the distribution of body sizes
  * @param priorities the priorities, used round-robin
  * @param groups the number of JMSXGroupID values, used round-robin; 0: none
+ * @param hotPercent the percentage of the messages that go to the first group instead
  * @param customers the number of values of the property {@value #CUSTOMER}, used round-robin; 0: none
  * @param body what the bodies are filled with
  */
 public record MessageSettings(
-        MessageSizeDistribution sizes, List<Integer> priorities, int groups, int customers, BodyContent body) {
+        MessageSizeDistribution sizes,
+        List<Integer> priorities,
+        int groups,
+        int hotPercent,
+        int customers,
+        BodyContent body) {
     /** What a body is filled with after its header. */
     public enum BodyContent {
         /** Random bytes, which do not compress. */
@@ -32,18 +38,20 @@ public record MessageSettings(
             throw new IllegalArgumentException("value not allowed: priorities=" + priorities + " allowed=0..9");
         }
         OptionRangeCheck.require("groups", groups, 0, 1_000_000);
+        OptionRangeCheck.require("hot-group", hotPercent, 0, groups == 0 ? 0 : 100);
         OptionRangeCheck.require("customers", customers, 0, 1_000_000);
     }
 
     /** For random bodies without the customer property. */
     public MessageSettings(MessageSizeDistribution sizes, List<Integer> priorities, int groups) {
-        this(sizes, priorities, groups, 0, BodyContent.RANDOM);
+        this(sizes, priorities, groups, 0, 0, BodyContent.RANDOM);
     }
 
     void describeTo(Map<String, Object> map) {
         map.put("sizes", sizes.text());
         map.put("priorities", priorities);
         map.put("groups", groups);
+        map.put("hotGroupPercent", hotPercent);
         map.put("customers", customers);
         map.put("body", body.name());
     }

@@ -120,6 +120,18 @@ class DeliveryVerifierTest {
     }
 
     @Test
+    void shouldCheckOrderWithinEachGroupOfAPartitionedQueue() {
+        use(TWO_CONSUMERS
+                .with(new MessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 2))
+                .with(new BenchmarkDestinationSettings(false, 1, true)));
+        send(6);
+
+        receive(first, 1, 3, 5, 0, 4, 2);
+
+        assertEquals(1, verify().reordered());
+    }
+
+    @Test
     void shouldExpectACopyForEachSubscriber() {
         use(TWO_CONSUMERS.with(new BenchmarkDestinationSettings(true, 1)));
         send(2);

@@ -71,6 +71,7 @@ class LoadRunTest extends BrokerTest {
                                 MessageSizeDistribution.parse("100"),
                                 List.of(4),
                                 0,
+                                0,
                                 5,
                                 MessageSettings.BodyContent.TEXT))),
                 Arguments.of(

@@ -1,5 +1,6 @@
 package io.epona.perf.workload;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -28,6 +29,21 @@ class MessagePlanTest {
         }
 
         assertEquals(3 * 2 * 2 * 5, seen.size());
+    }
+
+    @Test
+    void shouldSendTheHotShareToOneGroupAndTheRestToAll() {
+        MessagePlan plan = new MessagePlan(Workloads.of(1)
+                .with(new MessageSettings(
+                        MessageSizeDistribution.parse("100"), List.of(4), 4, 60, 0, MessageSettings.BodyContent.RANDOM))
+                .build());
+
+        int[] counts = new int[4];
+        for (long sequence = 0; sequence < 100; sequence++) {
+            counts[plan.group(sequence)]++;
+        }
+
+        assertArrayEquals(new int[] {70, 10, 10, 10}, counts);
     }
 
     @Test

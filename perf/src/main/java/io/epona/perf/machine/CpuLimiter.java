@@ -1,0 +1,119 @@
+package io.epona.perf.machine;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/**
+ * Limits each of some processes to a share of a core, without the privileges that a cgroup needs. Each has a token
+ * bucket of CPU time, and is suspended with SIGSTOP while that is empty. Requires Linux. Not thread-safe.
+ */
+public final class CpuLimiter implements AutoCloseable {
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /**
+     * For how long a process may save its quota. A producer that waits for one suspended shard starves the others,
+     * which must be able to catch up.
+     */
+    private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Sends signals without a fork for each, and resumes the processes when its input ends, also if the harness dies. */
+    private static final String SIGNALLER =
+            "trap '' INT TERM HUP; while read -r signal pid; do kill -$signal $pid; done; kill -CONT $0";
+
+    private final double cores;
+    private final List<Bucket> buckets;
+    private final Process signaller;
+    private final Thread thread = new Thread(this::run, "perf-cpu-limit");
+    private volatile boolean isClosed;
+    private IOException failure;
+
+    /** @param cores the limit of each process */
+    public CpuLimiter(List<ProcessHandle> processes, double cores) throws IOException {
+        this.cores = cores;
+        thread.setDaemon(true);
+        buckets = processes.stream().map(process -> new Bucket(process.pid())).toList();
+        String pids = buckets.stream().map(bucket -> Long.toString(bucket.pid)).collect(Collectors.joining(" "));
+        signaller = new ProcessBuilder("sh", "-c", SIGNALLER, pids)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+
+    /** Enforces the limit from now until {@link #close}. Further calls do nothing. */
+    public void start() {
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
+    }
+
+    private void run() {
+        try (Writer signals = signaller.outputWriter(StandardCharsets.US_ASCII)) {
+            for (Bucket bucket : buckets) {
+                bucket.usedNs = bucket.readUsedNs();
+            }
+            long lastNs = System.nanoTime();
+            while (!isClosed) {
+                LockSupport.parkNanos(POLL_NS);
+                long nowNs = System.nanoTime();
+                for (Bucket bucket : buckets) {
+                    bucket.update(nowNs - lastNs, signals);
+                }
+                signals.flush();
+                lastNs = nowNs;
+            }
+        } catch (IOException e) {
+            failure = e;
+        }
+    }
+
+    /**
+     * Resumes the processes.
+     *
+     * @throws IOException if the limit was not enforced until now
+     */
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        try {
+            thread.join();
+            signaller.getOutputStream().close();
+            signaller.waitFor();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        if (failure != null) {
+            throw new IOException("cannot limit the CPU time: problem=" + failure, failure);
+        }
+    }
+
+    /** The account of one process. Confined to the limiter's thread. */
+    private final class Bucket {
+        private final long pid;
+        private long usedNs;
+        private double balanceNs;
+        private boolean isSuspended;
+
+        Bucket(long pid) {
+            this.pid = pid;
+        }
+
+        long readUsedNs() throws IOException {
+            return ProcessResourceUsage.cpuNs(Files.readString(Path.of("/proc", Long.toString(pid), "stat")));
+        }
+
+        void update(long elapsedNs, Writer signals) throws IOException {
+            long nowUsedNs = readUsedNs();
+            balanceNs = Math.min(cores * BURST_NS, balanceNs + cores * elapsedNs - (nowUsedNs - usedNs));
+            usedNs = nowUsedNs;
+            if (isSuspended != balanceNs < 0) {
+                isSuspended = !isSuspended;
+                signals.write((isSuspended ? "STOP " : "CONT ") + pid + "\n");
+            }
+        }
+    }
+}
