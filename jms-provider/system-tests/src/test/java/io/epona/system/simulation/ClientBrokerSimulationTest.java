@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The real client against the real broker, under faults, on a virtual clock.
  *
- * <p>{@code -Depona.seed=n} runs one seed and writes its trace, {@code -Depona.minutes=n} runs fresh ones for so long, and
- * {@code -Depona.firstSeed=n} chooses where those begin.
+ * <p>{@code -Depona.seed=n} runs one seed and writes its trace, {@code -Depona.minutes=n} runs fresh ones for so long,
+ * {@code -Depona.firstSeed=n} chooses where those begin, and {@code -Depona.feature=NAME} enables a feature in every run.
  */
 @Tag("slow")
 class ClientBrokerSimulationTest {
@@ -176,7 +176,8 @@ class ClientBrokerSimulationTest {
     }
 
     private String summary(long seed) {
-        return "rerun with -Depona.seed=" + seed + ": "
+        String feature = System.getProperty("epona.feature");
+        return "rerun with -Depona.seed=" + seed + (feature == null ? "" : " -Depona.feature=" + feature) + ": "
                 + failures.get(seed).toString().lines().findFirst().orElseThrow();
     }
 
