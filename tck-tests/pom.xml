@@ -15,6 +15,7 @@
 
     <properties>
         <epona.testClasses>test-classes</epona.testClasses>
+        <shard.tests>**/TransactionTest.java, **/*SubscriptionTest.java</shard.tests>
         <!-- There is no jar that could be installed or deployed. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -46,6 +47,28 @@
         <!-- Each profile has its own output directory, so that a later build without it does not find its classes. -->
         <testOutputDirectory>${project.build.directory}/${epona.testClasses}</testOutputDirectory>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <executions>
+                    <!-- Reruns some tests on two shards, with partitioned queues and topics. -->
+                    <execution>
+                        <id>shards</id>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <epona.placement>0,1</epona.placement>
+                            </systemPropertyVariables>
+                            <includes>
+                                <include>${shard.tests}</include>
+                            </includes>
+                            <reportNameSuffix>shards</reportNameSuffix>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <!-- This module has only tests. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -80,6 +103,12 @@
     </build>
 
     <profiles>
+        <profile>
+            <id>soak</id>
+            <properties>
+                <shard.tests>**/*Test.java</shard.tests>
+            </properties>
+        </profile>
         <!-- Runs the same tests against an embedded Apache ActiveMQ Artemis, to check that they require only what the
              specification does. See README.md. -->
         <profile>

@@ -1,7 +1,10 @@
 package io.epona.tck.provider;
 
+import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import jakarta.jms.ConnectionFactory;
@@ -10,37 +13,65 @@ import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicConnectionFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** An embedded Epona broker, persistent and over TCP. It has no known deviations from the specification. */
+/**
+ * An embedded Epona broker, persistent and over TCP. It has no known deviations from the specification.
+ *
+ * <p>{@code -Depona.placement=0,1} starts two shards, and partitions all queues and topics over them; {@code -Depona.placement=1} places
+ * them whole on the second. Clients have the URI of the second.
+ */
 final class EponaProvider implements Provider {
-    private EponaBroker broker;
+    private static final String PLACEMENT = System.getProperty("epona.placement", "");
+
+    private final List<EponaBroker> brokers = new ArrayList<>();
+    private String uri;
 
     EponaProvider() {}
 
     @Override
     public void start(Path directory) throws Exception {
-        broker = EponaBroker.builder().dataDirectory(directory).port(0).start();
+        uri = startBroker(directory.resolve("0"));
+        if (!PLACEMENT.isEmpty()) {
+            List<Integer> shards =
+                    Stream.of(PLACEMENT.split(",")).map(Integer::valueOf).toList();
+            try (EponaAdmin admin = EponaAdmin.connect(uri)) {
+                uri = startBroker(directory.resolve("1"));
+                admin.shards().add(uri, MoveOptions.DEFAULT);
+                admin.shards().move("queue://#", shards, false, MoveOptions.DEFAULT);
+                admin.shards().move("topic://#", shards, false, MoveOptions.DEFAULT);
+            }
+        }
+    }
+
+    private String startBroker(Path directory) throws BrokerStartException {
+        EponaBroker broker =
+                EponaBroker.builder().dataDirectory(directory).port(0).start();
+        brokers.add(broker);
+        return broker.uri();
     }
 
     @Override
     public ConnectionFactory connectionFactory() {
-        return new EponaConnectionFactory(broker.uri());
+        return new EponaConnectionFactory(uri);
     }
 
     @Override
     public QueueConnectionFactory queueConnectionFactory() {
-        return new EponaConnectionFactory(broker.uri());
+        return new EponaConnectionFactory(uri);
     }
 
     @Override
     public TopicConnectionFactory topicConnectionFactory() {
-        return new EponaConnectionFactory(broker.uri());
+        return new EponaConnectionFactory(uri);
     }
 
     @Override
     public ConnectionFactory connectionFactoryWithClientId(String clientId) {
-        return new EponaConnectionFactory(broker.uri() + "?clientId=" + clientId);
+        return new EponaConnectionFactory(uri + "?clientId=" + clientId);
     }
 
     @Override
@@ -60,9 +91,12 @@ final class EponaProvider implements Provider {
 
     @Override
     public void close() {
-        broker.close();
-        broker.failure().ifPresent(failure -> {
-            throw new AssertionError("broker failed", failure);
-        });
+        brokers.forEach(EponaBroker::close);
+        brokers.stream()
+                .flatMap(broker -> broker.failure().stream())
+                .findFirst()
+                .ifPresent(failure -> {
+                    throw new AssertionError("broker failed", failure);
+                });
     }
 }

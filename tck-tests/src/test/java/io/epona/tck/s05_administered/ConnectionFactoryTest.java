@@ -70,15 +70,16 @@ class ConnectionFactoryTest extends ConformanceTest {
         publisher.publish(session.createTextMessage("one"));
         publisher.publish(session.createTextMessage("two"), 1, 4, 0);
         session.createPublisher(null).publish(topic, session.createTextMessage("three"));
-        send(session(), topic, "remote");
 
         assertEquals(topic, publisher.getTopic());
         assertEquals(topic, subscriber.getTopic());
         assertEquals(false, subscriber.getNoLocal());
         assertEquals(true, remote.getNoLocal());
-        for (String text : new String[] {"one", "two", "three", "remote"}) {
+        for (String text : new String[] {"one", "two", "three"}) {
             assertEquals(text, receiveText(subscriber));
         }
+        send(session(), topic, "remote");
+        assertEquals("remote", receiveText(subscriber));
         assertEquals("remote", receiveText(remote));
     }
 

@@ -24,6 +24,7 @@ import jakarta.jms.Topic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -340,9 +341,11 @@ class ConsumerTest extends ConformanceTest {
         send(session(), topic, "remote");
 
         assertEquals("remote", receiveText(remoteOnly));
-        assertEquals("same session", receiveText(all));
-        assertEquals("same connection", receiveText(all));
-        assertEquals("remote", receiveText(all));
+        // Messages of different sessions have no order.
+        assertEquals(
+                Set.of("same session", "same connection", "remote"),
+                Set.of(receiveText(all), receiveText(all), receiveText(all)));
+        assertNothing(remoteOnly);
     }
 
     @Test
