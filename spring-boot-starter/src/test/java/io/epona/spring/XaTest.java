@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
 import io.epona.testing.Ports;
 import jakarta.jms.ConnectionFactory;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +80,35 @@ class XaTest {
             assertEquals("not enlisted", nonXa.receiveAndConvert("out"));
             assertEquals("committed redelivered=true", nonXa.receiveAndConvert("out"));
             assertEquals("UP", health(context, "status.code"));
+        }
+    }
+
+    @Test
+    void shouldNeedOnlyTheUrlOfOneShard(@TempDir Path data) throws Exception {
+        try (EponaBroker first = EponaBroker.builder()
+                        .dataDirectory(data.resolve("0"))
+                        .port(0)
+                        .start();
+                EponaBroker second = EponaBroker.builder()
+                        .dataDirectory(data.resolve("1"))
+                        .port(0)
+                        .start();
+                EponaAdmin admin = EponaAdmin.connect(first.uri())) {
+            admin.shards().add(second.uri(), MoveOptions.DEFAULT);
+            admin.shards().move("queue://out", List.of(1), false, MoveOptions.DEFAULT);
+            try (var context = withNarayana()
+                    .and("epona.url=" + second.uri())
+                    .and(Forwarder.class)
+                    .start()) {
+                JmsTemplate plain =
+                        new JmsTemplate(context.getBean("nonXaJmsConnectionFactory", ConnectionFactory.class));
+                plain.setReceiveTimeout(TestApplication.TIMEOUT.toMillis());
+
+                plain.convertAndSend("in", "across shards");
+
+                assertEquals("across shards redelivered=true", plain.receiveAndConvert("out"));
+                assertEquals("UP", health(context, "status.code"));
+            }
         }
     }
 
