@@ -1,10 +1,13 @@
 package io.epona.system.model;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.epona.jms.EponaJms;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.driver.ModelSessionId;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
@@ -99,9 +102,11 @@ final class JmsApplication implements AutoCloseable {
         return resource;
     }
 
-    /** Returns when the connection is resumed, and the broker has all that was sent. */
+    /** Returns when the connection is resumed, and the broker has all that was sent. Unsubscribing waits for every shard. */
     void roundTrip() throws JMSException {
-        connection.createSession().close();
+        try (Session session = connection.createSession()) {
+            assertThrows(InvalidDestinationException.class, () -> session.unsubscribe("round-trip"));
+        }
     }
 
     void dropSocket() {

@@ -1,6 +1,7 @@
 package io.epona.system.model;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Shards;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.BrokerSetup;
@@ -118,6 +119,13 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
 
     private void awaitClients() {
         clients.all().forEach(application -> JmsCall.run(application::roundTrip));
+        long deadlineNs = System.nanoTime() + DEADLINE_NS;
+        Shards shards = connection.shards();
+        while (!shards.addresses().keySet().stream().allMatch(shards::isReachable)) {
+            ModelViolation.unless(
+                    System.nanoTime() < deadlineNs, "shard stays unreachable", shards.addresses()::toString);
+            LockSupport.parkNanos(PAUSE_NS);
+        }
     }
 
     @Override
