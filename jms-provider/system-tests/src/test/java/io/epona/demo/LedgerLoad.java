@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import jakarta.jms.ConnectionFactory;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,10 +28,16 @@ public final class LedgerLoad implements AutoCloseable {
 
     /** Returns when all workers are connected. The names of their queues start with the prefix. */
     public LedgerLoad(ConnectionFactory factory, String prefix) throws InterruptedException {
+        this(factory, prefix, 1);
+    }
+
+    /** @param keyCount the number of message groups of each producer; a transaction has room for eight */
+    public LedgerLoad(ConnectionFactory factory, String prefix, int keyCount) throws InterruptedException {
         OutageTimer outage = new OutageTimer();
         DemoWorkload load = new DemoWorkload(
                 factory, ledger, outage, new SendLatencies(outage), BODY_SIZE, SEND_INTERVAL_NS, BATCH);
-        List<String> queues = Stream.of("auto", "transacted", "groups")
+        List<String> queues = Stream.concat(
+                        Stream.of("auto", "transacted"), Collections.nCopies(keyCount, "groups").stream())
                 .map(name -> "queue://" + prefix + name)
                 .toList();
         workers.startConsumer("auto", new AutoAcknowledgeConsumer(load, queues.get(0)));

@@ -18,25 +18,44 @@ final class FaultTestCluster {
     /** For the choices of the current fault. */
     final Random random = new Random();
 
+    private final String ledgerPrefix;
+    private final int keyCount;
     private LedgerLoad load;
     private long confirmedCount;
 
     FaultTestCluster(ProcessCluster cluster, Path directory, int heartbeatTimeoutMs) throws InterruptedException {
+        this(cluster, directory, heartbeatTimeoutMs, ModelBroker.FOREIGN_PREFIX, 1);
+    }
+
+    /**
+     * @param prefix of the names of its clients' queues
+     * @param keyCount the number of message groups of each of the ledger's producers
+     */
+    FaultTestCluster(ProcessCluster cluster, Path directory, int heartbeatTimeoutMs, String prefix, int keyCount)
+            throws InterruptedException {
+        this.ledgerPrefix = prefix + "ledger.";
+        this.keyCount = keyCount;
         this.cluster = cluster;
         this.directory = directory;
         this.heartbeatTimeoutMs = heartbeatTimeoutMs;
-        traffic = new LogFillingClient(cluster.uri());
+        traffic = new LogFillingClient(cluster.uri(), prefix + "own.");
         startLoad();
     }
 
     void startLoad() throws InterruptedException {
-        load = new LedgerLoad(new EponaConnectionFactory(cluster.uri()), ModelBroker.FOREIGN_PREFIX);
+        load = new LedgerLoad(new EponaConnectionFactory(cluster.uri()), ledgerPrefix, keyCount);
     }
 
     /** Checks the ledger, and returns how many messages it has had confirmed so far. */
     long finishLoad() throws InterruptedException {
         confirmedCount += load.finish();
         return confirmedCount;
+    }
+
+    /** Stops the clients without checking the ledger. */
+    void closeClients() {
+        load.close();
+        traffic.close();
     }
 
     long takeLongestPauseMs() {

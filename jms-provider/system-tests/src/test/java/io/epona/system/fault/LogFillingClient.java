@@ -25,26 +25,29 @@ final class LogFillingClient implements AutoCloseable {
     private static final String DELAYED = "delayed";
 
     private final JMSContext context;
+    private final String prefix;
     private final SplittableRandom bodies = new SplittableRandom(0);
     private final List<String> kept = new ArrayList<>();
 
     LogFillingClient(String uri) {
+        this(uri, ModelBroker.FOREIGN_PREFIX);
+    }
+
+    /** @param prefix of the names of its queues */
+    LogFillingClient(String uri, String prefix) {
+        this.prefix = prefix;
         context = new EponaConnectionFactory(uri).createContext();
         keep();
     }
 
     void send(String queue, String text) {
-        context.createProducer().send(context.createQueue(ModelBroker.FOREIGN_PREFIX + queue), text);
+        context.createProducer().send(context.createQueue(prefix + queue), text);
     }
 
     /** Sends a message that expires after this time, and one that is delayed for as long. */
     void sendTimed(String text, Duration time) {
-        context.createProducer()
-                .setTimeToLive(time.toMillis())
-                .send(context.createQueue(ModelBroker.FOREIGN_PREFIX + EXPIRING), text);
-        context.createProducer()
-                .setDeliveryDelay(time.toMillis())
-                .send(context.createQueue(ModelBroker.FOREIGN_PREFIX + DELAYED), text);
+        context.createProducer().setTimeToLive(time.toMillis()).send(context.createQueue(prefix + EXPIRING), text);
+        context.createProducer().setDeliveryDelay(time.toMillis()).send(context.createQueue(prefix + DELAYED), text);
     }
 
     /** Checks that the time of none of these messages of {@link #sendTimed} has come. */
@@ -64,7 +67,7 @@ final class LogFillingClient implements AutoCloseable {
     }
 
     private JMSConsumer consumer(String queue) {
-        return context.createConsumer(context.createQueue(ModelBroker.FOREIGN_PREFIX + queue));
+        return context.createConsumer(context.createQueue(prefix + queue));
     }
 
     /** Sends a message that outlives all faults, and returns its text. */
@@ -78,7 +81,7 @@ final class LogFillingClient implements AutoCloseable {
     /** Consumes the messages of {@link #keep} from another broker that has the cluster's data. */
     void expectKeptAt(String uri) {
         try (JMSContext other = new EponaConnectionFactory(uri).createContext()) {
-            JMSConsumer consumer = other.createConsumer(other.createQueue(ModelBroker.FOREIGN_PREFIX + KEPT));
+            JMSConsumer consumer = other.createConsumer(other.createQueue(prefix + KEPT));
             kept.forEach(text -> assertEquals(text, consumer.receiveBody(String.class, RECEIVE_TIMEOUT_MS)));
         }
     }
@@ -89,7 +92,7 @@ final class LogFillingClient implements AutoCloseable {
         try (JMSConsumer consumer = consumer(BULK)) {
             for (int i = 0; i < mebibytes * BULK_MESSAGES_PER_MIB; i++) {
                 bodies.nextBytes(body);
-                context.createProducer().send(context.createQueue(ModelBroker.FOREIGN_PREFIX + BULK), body);
+                context.createProducer().send(context.createQueue(prefix + BULK), body);
                 assertTrue(
                         Arrays.equals(body, consumer.receiveBody(byte[].class, RECEIVE_TIMEOUT_MS)),
                         "bulk message is lost, duplicated or damaged");
