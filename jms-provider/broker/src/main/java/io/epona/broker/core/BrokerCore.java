@@ -291,7 +291,7 @@ public final class BrokerCore {
         ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps =
                 new ShardMapHandler(state.destinations(), state.effects().versions(), shardConnections, isDurable);
-        reports.with("shard", new ShardReport(state, shardMaps, shardConnections))
+        reports.with("shard", new ShardReport(state, shardMaps, shardConnections, access))
                 .with("shardBacklog", new ShardBacklogReport(state, shardConnections));
         return new AdminRequestDecoder(
                 responses,

@@ -199,4 +199,16 @@ public final class Users {
     public String suspectDenial() {
         return permissionRules == null ? "" : permissionRules.suspectDenial();
     }
+
+    /** A hash of the names, roles and rules, by which shards are compared. It leaves out passwords, whose salts may differ. */
+    public int accessHash() {
+        return Objects.hash(
+                isConfigured,
+                isAnonymousAllowed,
+                hasRights(),
+                sorted.stream().map(user -> user.name() + " " + user.roles()).toList(),
+                rules().stream()
+                        .map(rule -> rule.text().replaceAll("\\s+", " "))
+                        .toList());
+    }
 }

@@ -1,10 +1,6 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.message.JmsMessageDecoder;
-import io.epona.jms.receive.BrowserEnumeration;
-import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.shard.ShardedBrowser;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardSets;
@@ -86,20 +82,7 @@ public final class DurableSubscriptions {
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
         shards.entry().requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
-        ShardedBrowser browser = new ShardedBrowser();
-        ShardFanOut.wherePresent(shards.readable(), shard -> {
-            browser.add(shard.session(), shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
-            return shard;
-        });
-        JmsMessageDecoder decoder = new JmsMessageDecoder();
-        return new BrowserEnumeration(() -> {
-            InboundDelivery delivery = browser.next();
-            if (delivery == null) {
-                return null;
-            }
-            byte[] encoded = delivery.takeMessage();
-            return decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
-        });
+        return shards.browse(shard -> shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
     }
 
     /**

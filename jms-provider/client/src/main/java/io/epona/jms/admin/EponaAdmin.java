@@ -374,14 +374,14 @@ public final class EponaAdmin implements AutoCloseable {
             throws JMSException {
         List<AdminRequests> all = shards.all();
         if (all.size() > 1) {
-            checkMove(all, queue, target);
+            checkMove(all, queue, target, selector);
         }
         return ShardFanOut.bulk(
                 all, limit, progress, (shard, left, done) -> shard.move(queue, target, selector, left, done));
     }
 
-    /** Messages stay on their shard, so the target must belong on each one that has any. */
-    private void checkMove(List<AdminRequests> all, String queue, String target) throws JMSException {
+    /** Messages stay on their shard, so the target must belong on each one that has any that match. */
+    private void checkMove(List<AdminRequests> all, String queue, String target, String selector) throws JMSException {
         List<Map<String, Object>> targets = new ArrayList<>();
         listings.report("destinations", "queue://" + target, targets::add);
         boolean isEverywhere =
@@ -393,6 +393,14 @@ public final class EponaAdmin implements AutoCloseable {
                     .noneMatch(row -> row.name().equals(queue) && row.counts().messages() > 0)) {
                 continue;
             } else if (!isEverywhere && !ShardSets.contains(shards.shardsOf(target, true), shard.shard())) {
+                // A dead-letter queue may serve queues on several shards, whose letters are returned by selector.
+                if (!selector.isEmpty()
+                        && shard.session()
+                                        .browsing()
+                                        .next(shard.session().browsing().snapshot(queue, selector))
+                                == null) {
+                    continue;
+                }
                 throw JmsExceptionFactory.of(
                         ErrorCode.NOT_SUPPORTED,
                         "messages cannot move to another shard, receive and send them instead: queue=" + queue

@@ -36,6 +36,7 @@ final class MergedListings {
             "scheduleMessage",
             "delayedMessages",
             "pastMessages",
+            "historyStart",
             "messageTrace");
 
     /** Consumers and subscriptions are on every shard, and limits apply to each. */

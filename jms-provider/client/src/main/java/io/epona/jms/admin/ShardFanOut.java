@@ -2,13 +2,20 @@ package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.message.JmsMessageDecoder;
+import io.epona.jms.receive.BrowserEnumeration;
+import io.epona.jms.receive.BrowserSnapshot;
+import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.shard.ShardedBrowser;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import java.util.ArrayList;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -160,6 +167,24 @@ final class ShardFanOut {
         wherePresent(readable(), Set.of(missing.label()), shard -> {
             action.run(shard);
             return shard;
+        });
+    }
+
+    /** Lists the messages of one shard after the other. */
+    Enumeration<Message> browse(Operation<BrowserSnapshot> snapshot) throws JMSException {
+        ShardedBrowser browser = new ShardedBrowser();
+        wherePresent(readable(), shard -> {
+            browser.add(shard.session(), snapshot.run(shard));
+            return shard;
+        });
+        JmsMessageDecoder decoder = new JmsMessageDecoder();
+        return new BrowserEnumeration(() -> {
+            InboundDelivery delivery = browser.next();
+            if (delivery == null) {
+                return null;
+            }
+            byte[] encoded = delivery.takeMessage();
+            return decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
         });
     }
 

@@ -11,9 +11,11 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,6 +54,16 @@ public final class Shards {
     public void forEachRow(int shard, String report, String about, Consumer<Map<String, Object>> consumer)
             throws JMSException {
         shards.on(shard).report(report, about, consumer);
+    }
+
+    /**
+     * Lists the messages of a queue, one shard after the other. Unlike a {@link jakarta.jms.QueueBrowser}, it treats an unreachable shard
+     * as other listings do: see {@link EponaAdmin#allowPartialResults}.
+     *
+     * @param selector a message selector; empty for all
+     */
+    public Enumeration<Message> browse(String queue, String selector) throws JMSException {
+        return shards.browse(shard -> shard.session().browsing().snapshot(queue, selector));
     }
 
     /** Reads the status of the reachable shards. */

@@ -106,7 +106,9 @@ public final class ShardedConnection {
         @Override
         public void onFailed(ErrorCodeAndText reason) {
             if (links.contains(this)) {
-                abort(reason);
+                // A rejected login or certificate would otherwise seem to be the fault of the broker in the URI.
+                boolean isClear = this == entry || reason.code() == ErrorCode.WRONG_SHARD;
+                abort(isClear ? reason : new ErrorCodeAndText(reason.code(), reason.text() + " shard=" + shard));
             }
         }
     }

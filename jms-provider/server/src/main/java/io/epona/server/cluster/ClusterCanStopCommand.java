@@ -45,7 +45,7 @@ final class ClusterCanStopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         ClusterView view;
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectWithoutRouting()) {
             view = readFreshView(admin);
         }
         boolean canStop = view.canRestart(node);

@@ -15,7 +15,7 @@ final class ClusterStatusQuery {
 
     /** Opens a connection for this request only. */
     static ClusterView read(AdminCommandOptions options) throws CommandFailedException, JMSException, IOException {
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectWithoutRouting()) {
             return read(admin);
         }
     }

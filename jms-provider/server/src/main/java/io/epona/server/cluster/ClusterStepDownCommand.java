@@ -52,7 +52,7 @@ final class ClusterStepDownCommand implements Callable<Integer> {
         }
         String password = options.broker().password();
         ClusterView.Member former;
-        try (EponaAdmin admin = options.connect(password)) {
+        try (EponaAdmin admin = options.connectWithoutRouting()) {
             former = ClusterStatusQuery.read(admin).self();
             admin.stepDown(former.term());
         }

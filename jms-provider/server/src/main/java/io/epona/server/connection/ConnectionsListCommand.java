@@ -2,8 +2,8 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description = "List client connections, including that of this command.",
-        exitCodeList = {"0:success", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class ConnectionsListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {
         "CONNECTION", "CLIENT ID", "USER", "ADDRESS", "SINCE", "SESSIONS", "CONSUMERS", "LOST", "NAME"
@@ -38,9 +38,9 @@ final class ConnectionsListCommand implements Callable<Integer> {
                 "consumers",
                 "lost",
                 "name");
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectForListing()) {
             table.print(admin, options);
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 }

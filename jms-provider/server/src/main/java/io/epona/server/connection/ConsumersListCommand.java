@@ -2,8 +2,8 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = "List the consumers of one or all destinations, with their prefetched and unacknowledged counts.",
-        exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error", PartialResults.EXIT_CODE})
 final class ConsumersListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {
         "DESTINATION",
@@ -61,9 +61,9 @@ final class ConsumersListCommand implements Callable<Integer> {
                 "unacknowledged",
                 "acknowledgedMs",
                 "slow");
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectForListing()) {
             table.print(admin, options);
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 }

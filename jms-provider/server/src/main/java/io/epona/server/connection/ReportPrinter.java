@@ -8,6 +8,7 @@ import jakarta.jms.JMSException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Prints a broker report, either as JSON or as a table of selected columns.
@@ -25,10 +26,19 @@ public record ReportPrinter(String report, String argument, String[] headings, S
                 admin.forEachRow(report, argument, row -> out.println(JsonWriter.of(row)));
                 return;
             }
-            CliTextTable table = new CliTextTable(headings);
-            admin.forEachRow(report, argument, row -> table.stream(values(row), out));
+            ReportPrinter columns = admin.shards().addresses().size() > 1 ? withShard() : this;
+            CliTextTable table = new CliTextTable(columns.headings);
+            admin.forEachRow(report, argument, row -> table.stream(columns.values(row), out));
             table.print(out);
         }
+    }
+
+    private ReportPrinter withShard() {
+        return new ReportPrinter(report, argument, append(headings, "SHARD"), append(names, "shard"));
+    }
+
+    private static String[] append(String[] values, String last) {
+        return Stream.concat(Stream.of(values), Stream.of(last)).toArray(String[]::new);
     }
 
     private Object[] values(Map<String, Object> row) {

@@ -7,29 +7,53 @@ import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.server.monitor.DeploymentStatus;
 import io.epona.server.monitor.HealthFinding;
+import io.epona.server.monitor.ShardOverview;
 import jakarta.jms.JMSException;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The API handlers for the broker's status, connections and consumers. */
 final class BrokerApi {
     HttpHandlerResponse overview(HttpHandlerRequest request) throws HttpException, JMSException {
-        return overview(BrokerStatusSnapshot.of(request.connection().admin()));
+        EponaAdmin admin = request.connection().admin();
+        if (admin.shards().addresses().isEmpty()) {
+            return overview(BrokerStatusSnapshot.of(admin));
+        }
+        DeploymentStatus deployment = DeploymentStatus.of(admin);
+        request.missingShards().addAll(deployment.unreachable());
+        Map<String, Object> overview = overview(
+                BrokerStatusSnapshot.status(admin),
+                deployment.destinationCount(),
+                deployment.messageCount(),
+                deployment.findings());
+        overview.put("shards", deployment.shardFields());
+        return HttpHandlerResponse.json(overview);
     }
 
     static HttpHandlerResponse overview(BrokerStatusSnapshot status) {
+        return HttpHandlerResponse.json(overview(
+                status.status(), status.destinations().size(), status.sum("messages"), HealthFinding.in(status)));
+    }
+
+    private static Map<String, Object> overview(
+            Map<String, Object> status, long destinations, long messages, List<HealthFinding> findings) {
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("version", BuildVersion.text());
-        overview.put("status", status.status());
+        overview.put("status", status);
         overview.put("process", processUsage());
-        overview.put("destinations", status.destinations().size());
-        overview.put("messages", status.sum("messages"));
-        overview.put(
-                "findings",
-                HealthFinding.in(status).stream().map(HealthFinding::fields).toList());
-        return HttpHandlerResponse.json(overview);
+        overview.put("destinations", destinations);
+        overview.put("messages", messages);
+        overview.put("findings", findings.stream().map(HealthFinding::fields).toList());
+        return overview;
+    }
+
+    HttpHandlerResponse shards(HttpHandlerRequest request) throws HttpException, JMSException {
+        return HttpHandlerResponse.json(
+                ShardOverview.of(request.connection().admin()).fields());
     }
 
     /** The actual usage and limits of the process, from which the broker's budgets are derived. */

@@ -77,6 +77,7 @@ public final class ConsoleRoutes {
         XaTransactionApi transactions = new XaTransactionApi();
         List<HttpRoute> routes = new ArrayList<>(List.of(sendRoute()));
         routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpRouteCategory.DESTINATIONS));
+        routes.add(new HttpRoute(GET, "/api/shards", broker::shards));
         routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
         routes.add(HttpRoute.post("/api/cluster/step-down", cluster::stepDown));
         routes.add(new HttpRoute(GET, "/api/history", reportByDestination("metricsHistory")));

@@ -32,7 +32,7 @@ final class DestinationApi {
         HttpUserBrokerConnection connection = request.connection();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
         List<Row> found = new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
-                .read(connection.admin()));
+                .read(connection.admin(), request.missingShards()));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));

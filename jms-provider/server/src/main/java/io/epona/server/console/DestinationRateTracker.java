@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,7 +26,7 @@ final class DestinationRateTracker {
     /** Soft, because every login has its own reading, whose size grows with the number of destinations. */
     private SoftReference<Reading> latest = new SoftReference<>(null);
 
-    private record Reading(long readNs, List<Row> rows) {}
+    private record Reading(long readNs, List<Row> rows, Set<Integer> missingShards) {}
 
     /** A row of the report {@code destinations} with its rates, which are null until there is an earlier reading. */
     record Row(Map<String, Object> report, Double inRate, Double outRate) {
@@ -50,11 +51,16 @@ final class DestinationRateTracker {
         }
     }
 
-    /** Returns the current destinations with their rates. Blocks. */
-    synchronized List<Row> read(EponaAdmin admin) throws JMSException {
+    /**
+     * Returns the current destinations with their rates. Blocks.
+     *
+     * @param missingShards those of the request, to which the listing of {@code admin} adds
+     */
+    synchronized List<Row> read(EponaAdmin admin, Set<Integer> missingShards) throws JMSException {
         long nowNs = System.nanoTime();
         Reading former = latest.get();
         if (former != null && nowNs - former.readNs() <= FRESH_NS) {
+            missingShards.addAll(former.missingShards());
             return former.rows();
         }
         Map<Object, Map<String, Object>> before = new HashMap<>();
@@ -64,10 +70,13 @@ final class DestinationRateTracker {
         double seconds = former == null ? 1 : (nowNs - former.readNs()) / (double) TimeUnit.SECONDS.toNanos(1);
         List<Row> rows = new ArrayList<>();
         admin.forEachRow("destinations", "", row -> {
-            Map<String, Object> known = before.get(row.get("destination"));
+            // The counters of a shard that has come back are no traffic.
+            Map<String, Object> known = former != null && former.missingShards().equals(missingShards)
+                    ? before.get(row.get("destination"))
+                    : null;
             rows.add(new Row(row, rate(row, known, "received", seconds), rate(row, known, "acknowledged", seconds)));
         });
-        latest = new SoftReference<>(new Reading(nowNs, rows));
+        latest = new SoftReference<>(new Reading(nowNs, rows, Set.copyOf(missingShards)));
         return rows;
     }
 

@@ -3,6 +3,7 @@ package io.epona.server.console;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.jms.admin.Replay;
+import io.epona.jms.admin.Shards;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -47,6 +48,10 @@ final class MessageApi {
         String selector = selector(request);
         HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
         BrowsableQueueCheck.require(httpUserBrokerConnection.admin(), queue);
+        Shards shards = httpUserBrokerConnection.admin().shards();
+        if (!shards.addresses().isEmpty()) {
+            return HttpHandlerResponse.rows(rows -> write(shards.browse(queue, selector), page, rows));
+        }
         return HttpHandlerResponse.rows(rows -> {
             try (Connection connection = httpUserBrokerConnection.connect();
                     Session session = connection.createSession();

@@ -20,7 +20,7 @@ final class XaTransactionApi {
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         XaAdminClient desk = request.connection().transactions();
         return HttpHandlerResponse.rows(rows -> {
-            desk.list().forEach(branch -> rows.accept(XaAdminClient.fields(branch)));
+            desk.list(request.missingShards()::addAll).forEach(rows);
             return Map.of();
         });
     }

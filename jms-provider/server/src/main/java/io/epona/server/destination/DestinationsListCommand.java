@@ -2,8 +2,8 @@ package io.epona.server.destination;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = "List queues and topics with their message and consumer counts.",
-        exitCodeList = {"0:success", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class DestinationsListCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PATTERN",
@@ -34,7 +34,7 @@ final class DestinationsListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        try (EponaAdmin admin = options.connect();
+        try (EponaAdmin admin = options.connectForListing();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
                 admin.forEachDestination(
@@ -43,7 +43,7 @@ final class DestinationsListCommand implements Callable<Integer> {
                 printTable(admin, out);
             }
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 
     /** The PAUSED column appears only if a first pass finds a paused destination. */

@@ -7,6 +7,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "stats",
         description = "Show the statistics of a queue, or of a topic and each of its durable subscriptions.",
-        exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error", PartialResults.EXIT_CODE})
 final class DestinationsStatsCommand implements Callable<Integer> {
     private static final List<String> LIMITS = List.of("maxMessages", "maxBytes", "maxAgeMs");
 
@@ -36,7 +37,7 @@ final class DestinationsStatsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminDestination target = AdminDestination.ofArgument(destination);
-        try (EponaAdmin admin = options.connect();
+        try (EponaAdmin admin = options.connectForListing();
                 PrintWriter out = options.output()) {
             DestinationInfo info = target.find(admin);
             if (info == null) {
@@ -49,7 +50,7 @@ final class DestinationsStatsCommand implements Callable<Integer> {
             print(out, fields);
             subscriptions.forEach(subscription -> print(out, DestinationDisplayFields.of(subscription)));
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 
     /** Adds the effective limits, whether they come from the destination's properties or from the configuration. */

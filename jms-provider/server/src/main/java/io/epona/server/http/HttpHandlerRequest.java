@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** An HTTP request as a handler sees it. All parameters are in the query string. Confined to one thread. */
@@ -24,6 +25,7 @@ public final class HttpHandlerRequest implements AutoCloseable {
     private final HttpPeer peer;
     private final HttpUserConnectionCache connections;
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();
+    private final Set<Integer> missingShards = new TreeSet<>();
     private byte[] body = {};
     /** Null until a handler needs it. */
     private HttpUserBrokerConnection connection;
@@ -116,7 +118,21 @@ public final class HttpHandlerRequest implements AutoCloseable {
     /** Authenticates the caller, and returns their connection to the broker. */
     public HttpUserBrokerConnection connection() throws HttpException {
         if (connection == null) {
-            connection = connections.acquire(header("Authorization"), peer);
+            connection = connections.acquire(header("Authorization"), peer, true);
+            connection.collectMissingShards(missingShards);
+        }
+        return connection;
+    }
+
+    /** The unreachable shards that the response leaves out so far. The listings of {@link #connection} add to it. */
+    public Set<Integer> missingShards() {
+        return missingShards;
+    }
+
+    /** Like {@link #connection}, but to this broker alone, whatever the state of other shards. */
+    HttpUserBrokerConnection loginWithoutRouting() throws HttpException {
+        if (connection == null) {
+            connection = connections.acquire(header("Authorization"), peer, false);
         }
         return connection;
     }
@@ -158,6 +174,7 @@ public final class HttpHandlerRequest implements AutoCloseable {
     @Override
     public void close() {
         if (connection != null) {
+            connection.collectMissingShards(null);
             connection.close();
             connection = null;
         }

@@ -22,6 +22,8 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Sends the response to one request with bounded memory. Confined to one thread at a time.
@@ -49,6 +51,7 @@ final class HttpResponseWriter extends OutputStream {
     private final boolean supportsChunks;
     private boolean isKeepAlive;
     private HttpResponse head;
+    private Set<Integer> missingShards;
     private ByteBuf buffer;
     private boolean isCommitted;
     private boolean isStreaming;
@@ -80,6 +83,12 @@ final class HttpResponseWriter extends OutputStream {
      * @throws CancelledException if the pool has no budget for it, or the client is gone or too slow
      */
     void send(HttpHandlerResponse response) throws IOException, JMSException {
+        send(response, Set.of());
+    }
+
+    /** @param missingShards those that the response leaves out; a listing adds to it before it generates its first row */
+    void send(HttpHandlerResponse response, Set<Integer> missingShards) throws IOException, JMSException {
+        this.missingShards = missingShards;
         head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
         HEADERS.forEach(head.headers()::set);
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.type());
@@ -182,6 +191,12 @@ final class HttpResponseWriter extends OutputStream {
     }
 
     private void commit() {
+        if (!missingShards.isEmpty()) {
+            head.headers()
+                    .set(
+                            "Epona-Missing-Shards",
+                            missingShards.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        }
         isCommitted = true;
         HttpUtil.setKeepAlive(head, isKeepAlive);
         channel.write(head);

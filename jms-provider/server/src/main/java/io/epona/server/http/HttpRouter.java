@@ -62,7 +62,7 @@ final class HttpRouter implements AutoCloseable {
             if (!route.isReadOnly()) {
                 request.requireStrict(route, body);
             }
-            response.send(route.handler().handle(request));
+            response.send(route.handler().handle(request), request.missingShards());
             return;
         } catch (HttpException e) {
             failure = e;

@@ -1,11 +1,13 @@
 package io.epona.server.http;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Shards;
 import io.epona.protocol.EponaUri;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.transaction.XaAdminClient;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -18,6 +20,7 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
     private final String password;
     private final Runnable onClosed;
     private final EponaAdmin admin;
+    private final ThreadLocal<Set<Integer>> missingShards = new ThreadLocal<>();
     private final long sinceNs = System.nanoTime();
     /** One for the cache, and one for each request in progress: a streamed response may outlast the cache entry. */
     private final AtomicInteger references = new AtomicInteger(1);
@@ -34,6 +37,16 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
         this.user = user;
         this.password = password;
         this.admin = EponaAdmin.connect(uri, user, password);
+        admin.allowPartialResults(shards -> missingShards.get().addAll(shards));
+    }
+
+    /** Sets where this thread's listings note the shards that they leave out; null when its request ends. */
+    void collectMissingShards(Set<Integer> target) {
+        if (target == null) {
+            missingShards.remove();
+        } else {
+            missingShards.set(target);
+        }
     }
 
     /** Shared by all requests of this user. */
@@ -49,6 +62,12 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
     /** Returns a client for listing and resolving XA branches. */
     public XaAdminClient transactions() throws JMSException {
         return XaAdminClient.of(EponaUri.parse(uri), user, password);
+    }
+
+    /** False once it has failed, as it does when its broker joins a deployment, or when another shard rejects it. */
+    boolean isConnected() {
+        Shards shards = admin.shards();
+        return shards.isReachable(0) || shards.addresses().keySet().stream().anyMatch(shards::isReachable);
     }
 
     long ageNs() {

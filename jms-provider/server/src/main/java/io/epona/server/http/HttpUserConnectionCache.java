@@ -25,7 +25,6 @@ final class HttpUserConnectionCache implements AutoCloseable {
     /** A send to a paused or full destination occupies a handler thread for this long. */
     private static final int SEND_TIMEOUT_MS = 5_000;
 
-    /** The key of every caller has a space. */
     private static final String MONITOR_KEY = "monitor";
 
     private final String vmName;
@@ -55,13 +54,16 @@ final class HttpUserConnectionCache implements AutoCloseable {
      * cache miss.
      *
      * @param header null if the request has none
+     * @param isRouting whether the login connects to all shards
      */
-    HttpUserBrokerConnection acquire(String header, HttpPeer peer) throws HttpException {
+    HttpUserBrokerConnection acquire(String header, HttpPeer peer, boolean isRouting) throws HttpException {
+        String options = "?resumeTimeoutMs=1000&shardRouting=" + (isRouting ? 1 : 0);
         String credentials = header == null ? "" : header;
         if (credentials.isEmpty() && !peer.certificateNames().isEmpty()) {
-            return acquire(peer, () -> connect(peer));
+            return acquire(List.of(peer, options), () -> connect(peer, options));
         }
-        return acquire(peer.address() + ' ' + credentials, () -> connect(credentials, peer.address()));
+        return acquire(
+                List.of(peer.address(), credentials, options), () -> connect(credentials, peer.address(), options));
     }
 
     /** Returns the login of the built-in monitor, which the caller must close. */
@@ -90,7 +92,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
         Object key = List.of(caller, local.broker().map(EponaBroker::users).filter(Users::isConfigured));
         synchronized (byHeader) {
             HttpUserBrokerConnection known = byHeader.get(key);
-            if (known != null && known.ageNs() < TimeUnit.SECONDS.toNanos(LIFETIME_S)) {
+            if (known != null && known.isConnected() && known.ageNs() < TimeUnit.SECONDS.toNanos(LIFETIME_S)) {
                 return known.retain();
             }
         }
@@ -128,23 +130,22 @@ final class HttpUserConnectionCache implements AutoCloseable {
     }
 
     /** The broker maps the certificate to a user, as it does on its own TLS port. */
-    private HttpUserBrokerConnection connect(HttpPeer peer) throws HttpException {
+    private HttpUserBrokerConnection connect(HttpPeer peer, String options) throws HttpException {
         InJvmCertificateAlias alias =
                 InJvmCertificateAlias.open(vmName + "/" + peer.address(), peer.certificateNames());
         try {
-            return new HttpUserBrokerConnection(
-                    "vm://" + alias.name() + "?resumeTimeoutMs=1000", null, null, alias::close);
+            return new HttpUserBrokerConnection("vm://" + alias.name() + options, null, null, alias::close);
         } catch (JMSException e) {
             alias.close();
             throw toHttpException(e, true);
         }
     }
 
-    private HttpUserBrokerConnection connect(String header, String address) throws HttpException {
+    private HttpUserBrokerConnection connect(String header, String address, String options) throws HttpException {
         HttpBasicCredentials credentials = HttpBasicCredentials.parse(header);
         throttle.check(address, credentials.user());
         try {
-            String uri = "vm://" + vmName + "/" + address + "?resumeTimeoutMs=1000&sendTimeoutMs=" + SEND_TIMEOUT_MS;
+            String uri = "vm://" + vmName + "/" + address + options + "&sendTimeoutMs=" + SEND_TIMEOUT_MS;
             HttpUserBrokerConnection connection =
                     new HttpUserBrokerConnection(uri, credentials.user(), credentials.password());
             throttle.onSuccess(address, credentials.user());

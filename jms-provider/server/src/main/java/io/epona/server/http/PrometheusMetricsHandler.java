@@ -50,7 +50,8 @@ final class PrometheusMetricsHandler implements HttpRequestHandler {
 
     private List<MetricSnapshot> collect(HttpHandlerRequest request, int limit) throws HttpException, JMSException {
         try {
-            HttpUserBrokerConnection connection = isAuthenticating ? request.connection() : request.loginAsMonitor();
+            HttpUserBrokerConnection connection =
+                    isAuthenticating ? request.loginWithoutRouting() : request.loginAsMonitor();
             List<MetricSnapshot> metrics = new ArrayList<>(PrometheusCollector.of(connection.admin(), limit));
             local.view().map(PrometheusCollector::of).ifPresent(metrics::addAll);
             return metrics;

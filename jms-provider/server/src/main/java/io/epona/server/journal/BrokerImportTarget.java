@@ -5,10 +5,12 @@ import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.link.BrokerUriAndCredentials;
-import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.Protocol;
 import io.epona.server.definition.BrokerDefinitionsClient;
 import io.epona.server.shell.BrokerLogin;
@@ -38,12 +40,13 @@ final class BrokerImportTarget implements MessageImportTarget {
     private static final long BATCH_LENGTH = 4L * 1024 * 1024;
 
     private final MessageImportEncoder encoder = new MessageImportEncoder();
+    private final JmsMessageDecoder decoder = new JmsMessageDecoder();
     private final BrokerLogin login;
     private final boolean allowsDifferences;
     private final InstantSource clock;
-    private final ResumableConnection connection;
+    private final ShardedConnection connection;
     /** Below the JMS API, whose producers would replace the ids and times. */
-    private final ClientSession session;
+    private final ShardedSession session;
 
     /** Null if only messages are imported, which needs no administrative permission. */
     private BrokerDefinitionsClient definitions;
@@ -60,12 +63,10 @@ final class BrokerImportTarget implements MessageImportTarget {
         this.login = login;
         this.allowsDifferences = allowsDifferences;
         this.clock = clock;
-        connection = ResumableConnection.connect(
-                new BrokerUriAndCredentials(login.uri(), Credentials.of(login.user(), login.password())), failure -> {
-                    // The next call reports the failure.
-                });
+        connection = ShardedConnection.open(
+                new BrokerUriAndCredentials(login.uri(), Credentials.of(login.user(), login.password())),
+                SharedClientResources.SHARED);
         try {
-            connection.handshake("");
             session = connection.openSession(true);
         } catch (JMSException e) {
             connection.close();
@@ -151,16 +152,32 @@ final class BrokerImportTarget implements MessageImportTarget {
         }
         previous = message;
         DestinationUri to = DestinationUri.of(headers);
-        session.sender()
-                .send(
-                        new EncodedMessageSlice(message.encoded(), 0, message.encoded().length),
-                        headers.isPersistent(),
-                        true,
-                        to.isQueue() ? new EponaQueue(to.name()) : EponaTopic.named(to.name()));
+        session.send(
+                new EncodedMessageSlice(message.encoded(), 0, message.encoded().length),
+                headers.isPersistent(),
+                true,
+                to.isQueue() ? new EponaQueue(to.name()) : EponaTopic.named(to.name()),
+                groupOf(message));
         batchCount++;
         batchLength += message.encoded().length;
         if (batchCount == BATCH_COUNT || batchLength >= BATCH_LENGTH) {
             confirm();
+        }
+    }
+
+    /** Null if it has none, or its properties are malformed, which the broker treats alike. */
+    private String groupOf(ImportedMessage message) {
+        if (connection.map() == null || !message.headers().mayHaveGroup()) {
+            return null;
+        }
+        try {
+            return decoder.decode(message.encoded(), 0, message.encoded().length, 1)
+                                    .getObjectProperty("JMSXGroupID")
+                            instanceof String group
+                    ? group
+                    : null;
+        } catch (JMSException e) {
+            return null;
         }
     }
 

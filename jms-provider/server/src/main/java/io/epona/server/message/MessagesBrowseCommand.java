@@ -1,9 +1,10 @@
 package io.epona.server.message;
 
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.QueueBrowser;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "List the messages in a queue in delivery order, including in-flight ones, without consuming them.",
             "With --json, also prints properties and bodies; bodies are formatted as by epona receive."
         },
-        exitCodeList = {"0:success", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesBrowseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
@@ -37,6 +38,20 @@ final class MessagesBrowseCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String name = AdminCommandOptions.queueName(queue);
         long limit = filter.limit();
+        try (EponaAdmin admin = options.connectForListing()) {
+            if (admin.shards().addresses().isEmpty()) {
+                browse(name, limit);
+            } else {
+                try (PrintWriter out = options.output()) {
+                    BrowsedMessagePrinter.print(
+                            admin.shards().browse(name, filter.selector()), limit, options.isJson(), out);
+                }
+            }
+        }
+        return options.listingExitCode();
+    }
+
+    private void browse(String name, long limit) throws CommandFailedException, JMSException, IOException {
         try (Connection connection = DestinationConnectionOptions.connect(options.broker());
                 Session session = connection.createSession();
                 QueueBrowser browser = session.createBrowser(
@@ -45,6 +60,5 @@ final class MessagesBrowseCommand implements Callable<Integer> {
             connection.start();
             BrowsedMessagePrinter.print(browser.getEnumeration(), limit, options.isJson(), out);
         }
-        return CliExitCode.OK;
     }
 }

@@ -3,8 +3,8 @@ package io.epona.server.message;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delayed",
         description = "List the delayed messages of a queue, with their due times.",
-        exitCodeList = {"0:success", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesDelayedCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"MESSAGE", "DUE", "SENT", "DELIVERIES", "BYTES"};
 
@@ -29,7 +29,7 @@ final class MessagesDelayedCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminCommandOptions.queueName(queue);
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectForListing()) {
             new ReportPrinter(
                             "delayedMessages",
                             queue,
@@ -41,6 +41,6 @@ final class MessagesDelayedCommand implements Callable<Integer> {
                             "bytes")
                     .print(admin, options);
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 }

@@ -5,6 +5,7 @@ import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "Search for persistent messages, including consumed ones that the journal still retains.",
             "Searches the whole journal unless --from is given."
         },
-        exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesFindCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
 
@@ -66,7 +67,7 @@ final class MessagesFindCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String about = reportArgument();
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectForListing()) {
             new ReportPrinter(
                             HistorySearchArgument.REPORT,
                             about,
@@ -83,7 +84,7 @@ final class MessagesFindCommand implements Callable<Integer> {
                             .println("history is incomplete, earlier messages may be missing: destination="
                                     + destination + " completeFrom=" + start));
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 
     private String combinedSelector() {

@@ -3,8 +3,8 @@ package io.epona.server.message;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "From the retained journal: when it was stored, requeued, moved, dead-lettered, replayed and removed.",
             "From the broker's recent trace: which consumers it was delivered to, and why it was removed."
         },
-        exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesTraceCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"TIME", "EVENT", "DESTINATION", "DETAIL"};
 
@@ -32,10 +32,10 @@ final class MessagesTraceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectForListing()) {
             new ReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
                     .print(admin, options);
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 }

@@ -2,6 +2,7 @@ package io.epona.server.monitor;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Shards;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,21 @@ public record BrokerStatusSnapshot(
                 rows(admin, "destinations", ""),
                 rows(admin, "slowConsumers", ""),
                 ClusterReportReader.read(admin));
+    }
+
+    /** Reads one shard's own reports. Blocks. */
+    static BrokerStatusSnapshot of(Shards shards, int shard) throws JMSException {
+        return new BrokerStatusSnapshot(
+                new LinkedHashMap<>(rows(shards, shard, "status").get(0)),
+                rows(shards, shard, "destinations"),
+                rows(shards, shard, "slowConsumers"),
+                ClusterReportReader.of(rows(shards, shard, "cluster")));
+    }
+
+    static List<Map<String, Object>> rows(Shards shards, int shard, String report) throws JMSException {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        shards.forEachRow(shard, report, "", rows::add);
+        return rows;
     }
 
     /** Reads the broker's status row. Blocks. */

@@ -29,6 +29,10 @@ public final class ClusterReportReader {
             }
             throw e;
         }
+        return of(rows);
+    }
+
+    static Optional<ClusterView> of(List<Map<String, Object>> rows) {
         return rows.isEmpty() ? Optional.empty() : Optional.of(view(rows));
     }
 

@@ -255,6 +255,15 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
         return Duration.ofSeconds(ms / 1_000).toString().substring(2).toLowerCase(Locale.ROOT);
     }
 
+    /** Returns this finding of one shard as one of its deployment. */
+    HealthFinding onShard(int shard) {
+        return new HealthFinding(
+                subject,
+                "on shard " + shard + " " + problem,
+                remedy,
+                sentence.isEmpty() ? "" : "Shard " + shard + ": " + sentence);
+    }
+
     /** Formats the finding as one line of text. */
     public String line() {
         return "! " + subject + " " + problem + "; " + remedy;

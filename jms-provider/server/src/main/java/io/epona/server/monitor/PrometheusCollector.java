@@ -42,32 +42,36 @@ public final class PrometheusCollector {
     private PrometheusCollector() {}
 
     /**
-     * Collects the metrics of a broker in this JVM. Blocks.
+     * Collects the metrics of a broker in this JVM, over a connection that does not route. Those of a shard carry its number. Blocks.
      *
      * @param limit the maximum number of destinations with their own series, and likewise of durable subscriptions
      */
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
+        Map<String, Object> membership =
+                BrokerStatusSnapshot.rows(admin, "shard", "").get(0);
+        Labels shard = membership.get("map").equals("")
+                ? Labels.EMPTY
+                : Labels.of("shard", membership.get("shard").toString());
         List<Map<String, Object>> shown = topDestinations(status.destinations(), limit);
         List<Labels> labels = shown.stream()
-                .map(row -> Labels.of("destination", row.get("destination").toString()))
+                .map(row -> shard.add("destination", row.get("destination").toString()))
                 .toList();
         for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.DESTINATION)) {
             snapshots.add(snapshot(metric, shown, labels));
         }
-        snapshots.addAll(subscriptions(admin, limit));
+        snapshots.addAll(subscriptions(admin, limit, shard));
         Map<String, Object> broker = broker(status);
         for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.BROKER)) {
-            snapshots.add(snapshot(metric, List.of(broker), List.of(Labels.EMPTY)));
+            snapshots.add(snapshot(metric, List.of(broker), List.of(shard)));
         }
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
-                .dataPoint(histogram(
-                        BrokerStatusSnapshot.rows(admin, "syncs", ""), number(broker, "syncNs"), Labels.EMPTY))
+                .dataPoint(histogram(BrokerStatusSnapshot.rows(admin, "syncs", ""), number(broker, "syncNs"), shard))
                 .build());
-        snapshots.add(stages(BrokerStatusSnapshot.rows(admin, "stages", "")));
+        snapshots.add(stages(BrokerStatusSnapshot.rows(admin, "stages", ""), shard));
         return snapshots;
     }
 
@@ -113,7 +117,7 @@ public final class PrometheusCollector {
     }
 
     /** The metrics of the durable subscriptions with the largest backlogs. */
-    private static List<MetricSnapshot> subscriptions(EponaAdmin admin, int limit) throws JMSException {
+    private static List<MetricSnapshot> subscriptions(EponaAdmin admin, int limit, Labels shard) throws JMSException {
         PriorityQueue<Map<String, Object>> largest =
                 new PriorityQueue<>(Comparator.comparingLong(row -> number(row, "messages")));
         admin.forEachRow("subscriptions", "", row -> {
@@ -127,9 +131,10 @@ public final class PrometheusCollector {
         List<Map<String, Object>> shown = List.copyOf(largest);
         List<Labels> labels = shown.stream()
                 .map(row -> Labels.of(
-                        "destination", "topic://" + row.get("topic"),
-                        "client_id", row.get("clientId").toString(),
-                        "subscription", row.get("subscription").toString()))
+                                "destination", "topic://" + row.get("topic"),
+                                "client_id", row.get("clientId").toString(),
+                                "subscription", row.get("subscription").toString())
+                        .merge(shard))
                 .toList();
         return PrometheusMetric.allOf(PrometheusMetric.MetricScope.SUBSCRIPTION).stream()
                 .map(metric -> snapshot(metric, shown, labels))
@@ -204,7 +209,7 @@ public final class PrometheusCollector {
         return gauge.build();
     }
 
-    private static MetricSnapshot stages(List<Map<String, Object>> rows) {
+    private static MetricSnapshot stages(List<Map<String, Object>> rows, Labels shard) {
         HistogramSnapshot.Builder histogram = HistogramSnapshot.builder()
                 .name(STAGE_SECONDS)
                 .help("Time that messages take from one stage to the next");
@@ -212,7 +217,7 @@ public final class PrometheusCollector {
         rows.forEach(row -> byStage.computeIfAbsent(row.get("stage"), key -> new ArrayList<>())
                 .add(row));
         byStage.forEach((stage, own) ->
-                histogram.dataPoint(histogram(own, number(own.get(0), "sumNs"), Labels.of("stage", stage.toString()))));
+                histogram.dataPoint(histogram(own, number(own.get(0), "sumNs"), shard.add("stage", stage.toString()))));
         return histogram.build();
     }
 

@@ -7,13 +7,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The state of a deployment's shards, for the command line and the console.
  *
- * @param problems what needs attention, one line each
+ * @param findings the shards that are unreachable, or disagree with the others
  */
-public record ShardOverview(ShardStatus status, List<String> problems) {
+public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
     /** Reads it from the reachable shards. Blocks. */
     public static ShardOverview of(EponaAdmin admin) throws JMSException {
         ShardStatus status = admin.shards().status();
@@ -21,16 +23,48 @@ public record ShardOverview(ShardStatus status, List<String> problems) {
                 .mapToLong(ShardStatus.Shard::version)
                 .max()
                 .orElse(0);
-        List<String> problems = new ArrayList<>();
+        List<HealthFinding> findings = new ArrayList<>();
+        SortedMap<Integer, Object> accessHashes = new TreeMap<>();
         for (ShardStatus.Shard shard : status.shards()) {
             if (!shard.isReachable()) {
-                problems.add("shard is unreachable: shard=" + shard.number() + " address=" + shard.address());
+                findings.add(finding(
+                        shard.number(),
+                        "is unreachable",
+                        "address=" + shard.address(),
+                        "start it, or check the network"));
+                continue;
             } else if (shard.version() < newest) {
-                problems.add("shard has an old shard map, run epona shards resume: shard=" + shard.number()
-                        + " version=" + shard.version() + " newest=" + newest);
+                findings.add(finding(
+                        shard.number(),
+                        "has an old shard map",
+                        "version=" + shard.version() + " newest=" + newest,
+                        "run epona shards resume"));
             }
+            admin.shards()
+                    .forEachRow(
+                            shard.number(),
+                            "shard",
+                            "",
+                            row -> accessHashes.put(shard.number(), row.get("accessHash")));
         }
-        return new ShardOverview(status, problems);
+        accessHashes.forEach((shard, hash) -> {
+            if (!hash.equals(accessHashes.get(accessHashes.firstKey()))) {
+                findings.add(finding(
+                        shard,
+                        "has other users, roles or permissions",
+                        "comparedWith=" + accessHashes.firstKey(),
+                        "give all shards the same files"));
+            }
+        });
+        return new ShardOverview(status, findings);
+    }
+
+    private static HealthFinding finding(int shard, String problem, String values, String remedy) {
+        return new HealthFinding(
+                "shard " + shard,
+                problem + ": " + values,
+                remedy,
+                "Shard " + shard + " " + problem + ". " + FindingPhrases.sentence(remedy));
     }
 
     /** The fields of its JSON form. */
@@ -40,11 +74,11 @@ public record ShardOverview(ShardStatus status, List<String> problems) {
         fields.put("shards", status.shards().stream().map(ShardOverview::fields).toList());
         fields.put("rules", status.rules().stream().map(ShardOverview::fields).toList());
         fields.put("blockers", status.blockers());
-        fields.put("problems", problems);
+        fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
         return fields;
     }
 
-    private static Map<String, Object> fields(ShardStatus.Shard shard) {
+    static Map<String, Object> fields(ShardStatus.Shard shard) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("shard", shard.number());
         fields.put("address", shard.address());

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,23 +47,46 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        BrokerStatusSnapshot status;
+        Map<String, Object> fields;
+        List<HealthFinding> findings;
+        CliTextTable table;
         try (EponaAdmin admin = options.connect()) {
-            status = BrokerStatusSnapshot.of(admin);
+            if (admin.shards().addresses().isEmpty()) {
+                BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
+                fields = new LinkedHashMap<>(status.status());
+                findings = HealthFinding.in(status);
+                table = new CliTextTable("BROKER", options.broker().url());
+                status.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
+            } else {
+                DeploymentStatus status = DeploymentStatus.of(admin);
+                fields = BrokerStatusSnapshot.status(admin);
+                findings = status.findings();
+                table = table(status, fields.keySet());
+                fields.put("shards", status.shardFields());
+            }
         }
-        List<HealthFinding> findings = HealthFinding.in(status);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            Map<String, Object> fields = new LinkedHashMap<>(status.status());
             fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
             out.println(JsonWriter.of(fields));
         } else {
-            CliTextTable table = new CliTextTable("BROKER", options.broker().url());
-            status.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));
         }
         out.flush();
         return findings.isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    /** Has a column for each reachable shard. */
+    private static CliTextTable table(DeploymentStatus status, Set<String> names) {
+        CliTextTable table = new CliTextTable(Stream.concat(
+                        Stream.of("SHARD"), status.snapshots().keySet().stream().map(String::valueOf))
+                .toArray(String[]::new));
+        for (String name : names) {
+            Stream<Object> values = status.snapshots().values().stream()
+                    .map(shard -> displayValue(name, shard.status().getOrDefault(name, "-")));
+            table.add(Stream.concat(Stream.of(name), values).toArray());
+        }
+        return table;
     }
 }

@@ -3,8 +3,8 @@ package io.epona.server.schedule;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description = "List schedules and their next fire times.",
-        exitCodeList = {"0:success", "1:failed", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class SchedulesListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {"NAME", "CRON", "ZONE", "DESTINATION", "NEXT"};
 
@@ -24,10 +24,10 @@ final class SchedulesListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        try (EponaAdmin admin = options.connect()) {
+        try (EponaAdmin admin = options.connectForListing()) {
             new ReportPrinter("schedules", "", HEADINGS, "name", "cron", "zone", "destination", "nextMs")
                     .print(admin, options);
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 }

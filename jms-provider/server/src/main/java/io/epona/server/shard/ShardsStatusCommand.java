@@ -45,10 +45,10 @@ final class ShardsStatusCommand implements Callable<Integer> {
                 printShards(overview.status(), out);
                 printRules(overview.status(), out);
                 overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
-                overview.problems().forEach(problem -> out.println("problem: " + problem));
+                overview.findings().forEach(finding -> out.println(finding.line()));
             }
         }
-        return overview.problems().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+        return overview.findings().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
     private static void printShards(ShardStatus status, PrintWriter out) {

@@ -1,6 +1,7 @@
 package io.epona.server.shell;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.UriOption;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -25,6 +26,8 @@ public final class AdminCommandOptions {
 
     @Mixin
     private LoggingOptions logging;
+
+    private PartialResults partial;
 
     public boolean isJson() {
         return isJson;
@@ -58,13 +61,31 @@ public final class AdminCommandOptions {
 
     /** Connects. The caller closes the connection. */
     public EponaAdmin connect() throws CommandFailedException, JMSException, IOException {
-        return connect(broker.password());
+        return connect(broker.url());
     }
 
-    /** Connects with a given password, for a command that connects repeatedly and must prompt only once. */
-    public EponaAdmin connect(String password) throws CommandFailedException, JMSException {
+    /** Connects for a command that leaves out unreachable shards with a warning, and returns {@link #listingExitCode}. */
+    public EponaAdmin connectForListing() throws CommandFailedException, JMSException, IOException {
+        EponaAdmin admin = connect();
+        partial = new PartialResults(err());
+        admin.allowPartialResults(partial);
+        return admin;
+    }
+
+    /** The exit code after {@link #connectForListing}. */
+    public int listingExitCode() {
+        return partial.exitCode();
+    }
+
+    /** Connects only to the broker in the URL, so that other shards can neither delay nor fail the command. */
+    public EponaAdmin connectWithoutRouting() throws CommandFailedException, JMSException, IOException {
+        return connect(BrokerLogin.withOptionOff(broker.url(), UriOption.SHARD_ROUTING));
+    }
+
+    private EponaAdmin connect(String url) throws CommandFailedException, JMSException, IOException {
+        String password = broker.password();
         try {
-            return EponaAdmin.connect(broker.url(), broker.user(), password);
+            return EponaAdmin.connect(url, broker.user(), password);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
         }

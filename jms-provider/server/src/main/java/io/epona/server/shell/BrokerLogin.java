@@ -36,8 +36,12 @@ public record BrokerLogin(EponaUri uri, String url, String user, String password
 
     /** Opens a connection for a tool, on which the broker never replaces a durable subscription. The caller closes it. */
     public static Connection connect(String url, String user, String password) throws JMSException {
-        String option = (url.contains("?") ? "&" : "?") + UriOption.REPLACE_SUBSCRIPTIONS.key() + "=0";
-        return new EponaConnectionFactory(url + option).createConnection(user, password);
+        return new EponaConnectionFactory(withOptionOff(url, UriOption.REPLACE_SUBSCRIPTIONS))
+                .createConnection(user, password);
+    }
+
+    static String withOptionOff(String url, UriOption option) {
+        return url + (url.contains("?") ? "&" : "?") + option.key() + "=0";
     }
 
     /** Omits the password, and the URL, which may have one too. */

@@ -6,6 +6,7 @@ import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationUriParser;
+import io.epona.server.shell.PartialResults;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "List the durable subscriptions of one or all topics, with their backlogs.",
             "A wildcard subscription belongs to its pattern, such as topic://news.#."
         },
-        exitCodeList = {"0:success", "1:failed, or no such topic", "2:usage error"})
+        exitCodeList = {"0:success", "1:failed, or no such topic", "2:usage error", PartialResults.EXIT_CODE})
 final class SubscriptionsListCommand implements Callable<Integer> {
     private static final String[] HEADINGS = {
         "TOPIC",
@@ -51,7 +52,7 @@ final class SubscriptionsListCommand implements Callable<Integer> {
             throw new CommandFailedException(CliExitCode.USAGE, "topic must be topic://name: topic=" + topic, null);
         }
         String name = topic.isEmpty() ? "" : AdminCommandOptions.requireName(topic);
-        try (EponaAdmin admin = options.connect();
+        try (EponaAdmin admin = options.connectForListing();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
                 admin.forEachRow("subscriptions", topic, row -> out.println(JsonWriter.of(row)));
@@ -61,7 +62,7 @@ final class SubscriptionsListCommand implements Callable<Integer> {
                 table.print(out);
             }
         }
-        return CliExitCode.OK;
+        return options.listingExitCode();
     }
 
     private static Object[] cells(DurableSubscriptionInfo info) {

@@ -1,15 +1,15 @@
 package io.epona.server.transaction;
 
-import io.epona.jms.xa.XaBranchInfo;
-import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.PartialResults;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
         description = {
             "List XA branches with their state, timestamp, and counts of sent and consumed messages,",
             "followed by the XID, and the client ID and connection that started the branch."
-        })
+        },
+        exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class TxListCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -39,25 +40,27 @@ final class TxListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        List<XaBranchInfo> branches = runner.list();
+        PartialResults partial = new PartialResults(spec.commandLine().getErr());
+        List<Map<String, Object>> branches = runner.list(partial);
         PrintWriter out = spec.commandLine().getOut();
-        for (XaBranchInfo branch : branches) {
-            out.println(isJson ? JsonWriter.of(XaAdminClient.fields(branch)) : line(branch));
+        for (Map<String, Object> branch : branches) {
+            out.println(isJson ? JsonWriter.of(branch) : line(branch));
         }
         out.flush();
-        return CliExitCode.OK;
+        return partial.exitCode();
     }
 
-    private static String line(XaBranchInfo branch) {
-        long sinceMs = branch.preparedMs() == 0 ? branch.startedMs() : branch.preparedMs();
+    private static String line(Map<String, Object> branch) {
+        long sinceMs = (Long) branch.get(branch.get("preparedMs").equals(0L) ? "startedMs" : "preparedMs");
         return String.format(
-                "%-25s %s  sent=%d consumed=%d xid=%s clientId=%s connection=%s",
-                branch.state(),
+                "%-25s %s  sent=%d consumed=%d xid=%s clientId=%s connection=%s%s",
+                branch.get("state"),
                 Instant.ofEpochMilli(sinceMs),
-                branch.sent(),
-                branch.consumed(),
-                branch.xid(),
-                branch.clientId(),
-                branch.connection());
+                branch.get("sent"),
+                branch.get("consumed"),
+                branch.get("xid"),
+                branch.get("clientId"),
+                branch.get("connection"),
+                branch.containsKey("shard") ? " shard=" + branch.get("shard") : "");
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.server.transaction;
 
 import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.shard.ShardedConnection;
@@ -9,9 +10,11 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
 
 /** Lists and resolves a broker's XA branches, on a new connection for each call. Thread-safe; blocks. */
@@ -21,11 +24,31 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
         return new XaAdminClient(new BrokerUriAndCredentials(uri, Credentials.of(user, password)));
     }
 
-    /** Returns all active and prepared branches, and the heuristic outcomes that operators have decided. */
-    public List<XaBranchInfo> list() throws JMSException {
+    /**
+     * Returns the fields of all active and prepared branches, and of the heuristic outcomes that operators have decided. A branch has a
+     * row for each of its shards.
+     *
+     * @param onPartial receives the shards that are left out because they are unreachable
+     */
+    public List<Map<String, Object>> list(Consumer<List<Integer>> onPartial) throws JMSException {
         ShardedConnection connection = ShardedConnection.open(target, SharedClientResources.SHARED);
         try {
-            return connection.openSession(false).branches().list(true);
+            List<ClientSession> shards = connection.openSession(false).shards().all();
+            List<Map<String, Object>> rows = new ArrayList<>();
+            for (ClientSession session : shards) {
+                if (shards.size() > 1 && !connection.isConnected(session.shard())) {
+                    onPartial.accept(List.of(session.shard()));
+                    continue;
+                }
+                for (XaBranchInfo branch : session.branches().list(true)) {
+                    Map<String, Object> fields = fields(branch);
+                    if (shards.size() > 1) {
+                        fields.put("shard", session.shard());
+                    }
+                    rows.add(fields);
+                }
+            }
+            return rows;
         } finally {
             connection.close();
         }
@@ -41,8 +64,7 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
         }
     }
 
-    /** Returns the fields for JSON output. */
-    public static Map<String, Object> fields(XaBranchInfo branch) {
+    private static Map<String, Object> fields(XaBranchInfo branch) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("xid", branch.xid().toString());
         fields.put("state", branch.state().name());

@@ -1,6 +1,5 @@
 package io.epona.server.transaction;
 
-import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.wire.BranchVerb;
@@ -8,6 +7,7 @@ import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.PartialResults;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -32,8 +32,8 @@ final class XaAdminCommandRunner {
         }
     }
 
-    List<XaBranchInfo> list() throws CommandFailedException, JMSException, IOException {
-        return client().list();
+    List<Map<String, Object>> list(PartialResults partial) throws CommandFailedException, JMSException, IOException {
+        return client().list(partial);
     }
 
     void decide(BranchVerb verb, String xid) throws CommandFailedException, JMSException, IOException {

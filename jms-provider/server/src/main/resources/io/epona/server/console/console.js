@@ -7,6 +7,7 @@ import { clientLink, clients, connectionPage } from "./clients.js";
 import { cluster, isStandby, offerCluster } from "./cluster.js";
 import { showIdentity } from "./identity.js";
 import { destinationPage } from "./queue.js";
+import { offerShards, shards, showMissingShards } from "./shards.js";
 import { subscriptionPage, subscriptions } from "./subscriptions.js";
 import { schedules, search, trace } from "./time.js";
 import { user, users } from "./users.js";
@@ -45,8 +46,12 @@ function overview() {
         const now = await callApi("overview");
         const fullest = await callApi("destinations", { sort: "-messages", limit: 10 });
         const status = now.status;
-        const seconds = before ? (status.nowMs - before.nowMs) / 1000 : 0;
-        const rate = (name) => seconds > 0 ? Math.round((status[name] - before[name]) / seconds) : null;
+        // The counters of a shard that has just come back, or has restarted, are no traffic.
+        const brokers = now.shards?.map((shard) => shard.status).filter(Boolean) ?? [status];
+        const total = (name, of = brokers) => of.reduce((sum, each) => sum + Number(each[name]), 0);
+        const starts = brokers.map((each) => each.startedMs).join();
+        const seconds = before?.starts === starts ? (status.nowMs - before.nowMs) / 1000 : 0;
+        const rate = (name) => seconds > 0 ? Math.round((total(name) - total(name, before.brokers)) / seconds) : null;
         const findings = now.findings;
         render(summary,
             h("h1", {}, findings.length === 0 ? "Healthy" : "Needs attention"),
@@ -58,15 +63,16 @@ function overview() {
                 tile("destinations", count(now.destinations)),
                 tile("connections", count(status.connections)),
                 tile("consumers", count(status.consumers)),
-                tile("blocked producers", count(status.waitingProducers), status.waitingProducers > 0),
-                tile("transactions in doubt", count(status.preparedBranches)),
+                tile("blocked producers", count(total("waitingProducers")), total("waitingProducers") > 0),
+                tile("transactions in doubt", count(total("preparedBranches"))),
+                now.shards ? tile("shards up", `${brokers.length} of ${now.shards.length}`, brokers.length < now.shards.length) : null,
                 tile("disk free", status.journalSegmentBytes === 0 ? "–" : bytes(status.diskFreeBytes), status.diskFull),
                 tile("uptime", age(status.nowMs - status.startedMs)),
                 tile("version", now.version)),
-            h("h2", {}, "Budgets"),
+            h("h2", {}, now.shards ? "Budgets of this shard" : "Budgets"),
             budgets(now));
         render(deepest, h("h2", {}, "Deepest destinations"), table(destinationColumns, fullest.rows));
-        before = status;
+        before = { nowMs: status.nowMs, starts, brokers };
         await history.refresh();
     } };
 }
@@ -202,7 +208,7 @@ function disk() {
     } };
 }
 
-const pages = { "": overview, destinations, subscriptions, search, schedules, clients, users, transactions, disk, cluster };
+const pages = { "": overview, destinations, subscriptions, search, schedules, clients, users, transactions, disk, cluster, shards };
 /** Detail pages, each with the navigation entry that it belongs to. */
 const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search"], user: [user, "users"],
     subscription: [subscriptionPage, "subscriptions"], connection: [connectionPage, "clients"] };
@@ -218,10 +224,12 @@ async function refresh() {
             await loadAccess().catch(() => null);
             await showIdentity();
             await offerCluster();
+            await offerShards();
             if (shown !== page) {
                 return;
             }
             await shown.refresh();
+            showMissingShards();
             if (document.getElementById("state").dataset.lost) {
                 showStatus("");
                 delete document.getElementById("state").dataset.lost;

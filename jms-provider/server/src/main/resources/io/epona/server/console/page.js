@@ -27,11 +27,21 @@ export function h(name, properties, ...content) {
     return element;
 }
 
+const missingShards = new Set();
+
+/** Returns the shards that responses have left out since the last call. */
+export function takeMissingShards() {
+    const shards = [...missingShards].sort((a, b) => a - b);
+    missingShards.clear();
+    return shards;
+}
+
 /** Calls the HTTP API. An array repeats its parameter. A failure throws an Error with the server's message and status. */
 export async function callApi(path, parameters = {}, method = "GET", body = undefined) {
     const pairs = Object.entries(parameters).flatMap(([name, values]) => [values].flat().map((value) => [name, value]));
     const query = new URLSearchParams(pairs.filter(([, value]) => value !== ""));
     const response = await fetch(`api/${path}?${query}`, { method, body });
+    response.headers.get("Epona-Missing-Shards")?.split(",").forEach((shard) => missingShards.add(shard));
     const answer = parseJson(await response.text());
     if (!response.ok) {
         throw Object.assign(new Error(answer.error), { status: response.status });
@@ -100,9 +110,11 @@ export function tile(label, value, isBad = false) {
 
 /**
  * Creates a table. A column has a `title`, a `show` function that renders its cell, optional `number` or `name` styling, and
- * an optional `sort` key.
+ * an optional `sort` key. Rows that each belong to one shard get a column for it.
  */
-export function table(columns, rows, sorting) {
+export function table(given, rows, sorting) {
+    const lacksShard = rows[0]?.shard !== undefined && given.every((column) => column.title !== "Shard");
+    const columns = lacksShard ? given.toSpliced(1, 0, { title: "Shard", number: true, show: (row) => count(row.shard) }) : given;
     const heads = columns.map((column) => {
         const isSorted = sorting && column.sort && sorting.order.replace("-", "") === column.sort;
         const direction = !isSorted ? undefined : sorting.order.startsWith("-") ? "descending" : "ascending";
@@ -132,7 +144,7 @@ export function subscriptionLink({ clientId, subscription }) {
 }
 
 /** The pages of the subjects of findings, other than destinations. */
-const subjectPages = { transactions: "transactions", disk: "disk", memory: "disk", cluster: "cluster" };
+const subjectPages = { transactions: "transactions", disk: "disk", memory: "disk", cluster: "cluster", shards: "shards" };
 
 /** Lists findings as sentences, in which the subject links to its page. */
 export function findingList(findings) {

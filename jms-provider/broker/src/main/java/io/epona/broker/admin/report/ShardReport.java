@@ -6,19 +6,22 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ShardConnections;
 import java.util.List;
 
 /** Reports this broker as a shard, in one row. The map is empty if it is none. */
 public final class ShardReport implements Report {
-    private static final List<String> COLUMNS =
-            List.of("shard", "map", "unfit", "lastMessage", "messages", "inDoubt", "behind", "firstBehind");
+    private static final List<String> COLUMNS = List.of(
+            "shard", "map", "unfit", "lastMessage", "messages", "inDoubt", "behind", "firstBehind", "accessHash");
 
     private final BrokerState state;
     private final ShardMapHandler maps;
     private final ShardConnections connections;
+    private final AccessControl access;
 
-    public ShardReport(BrokerState state, ShardMapHandler maps, ShardConnections connections) {
+    public ShardReport(BrokerState state, ShardMapHandler maps, ShardConnections connections, AccessControl access) {
+        this.access = access;
         this.state = state;
         this.maps = maps;
         this.connections = connections;
@@ -46,6 +49,7 @@ public final class ShardReport implements Report {
                         .filter(branch -> branch.shards() != 0)
                         .count(),
                 (long) behind.size(),
-                behind.isEmpty() ? "" : behind.get(0));
+                behind.isEmpty() ? "" : behind.get(0),
+                (long) access.users().accessHash());
     }
 }
