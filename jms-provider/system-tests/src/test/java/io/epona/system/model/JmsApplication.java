@@ -1,7 +1,5 @@
 package io.epona.system.model;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import io.epona.jms.EponaJms;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
@@ -31,6 +29,9 @@ final class JmsApplication implements AutoCloseable {
     final XAConnection connection;
     /** The name of its connection in reports. */
     final String name;
+
+    /** A prepared branch keeps a closed connection open, with its client id, until the process ends. */
+    boolean hasPrepared;
 
     private final List<FrameProxy> proxies = new ArrayList<>();
     private final Map<ModelSessionId.Mode, Session> sessions = new EnumMap<>(ModelSessionId.Mode.class);
@@ -105,7 +106,9 @@ final class JmsApplication implements AutoCloseable {
     /** Returns when the connection is resumed, and the broker has all that was sent. Unsubscribing waits for every shard. */
     void roundTrip() throws JMSException {
         try (Session session = connection.createSession()) {
-            assertThrows(InvalidDestinationException.class, () -> session.unsubscribe("round-trip"));
+            session.unsubscribe("round-trip");
+        } catch (InvalidDestinationException expected) {
+            // That is the response, unless the request was repeated after a crash.
         }
     }
 

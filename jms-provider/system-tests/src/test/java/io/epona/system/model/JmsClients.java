@@ -156,6 +156,7 @@ final class JmsClients implements ClientDriver {
     @Override
     public BrokerResponse prepare(ModelSessionId id, List<ObservedDelivery> consumed) {
         JmsApplication application = applications[id.client()];
+        application.hasPrepared = true;
         return JmsCall.attempt(() -> application.resource().prepare(application.endBranch()));
     }
 
@@ -283,6 +284,9 @@ final class JmsClients implements ClientDriver {
     public void reconnect(int client) {
         JmsCall.attempt(applications[client]::dropEmptyBranch);
         JmsCall.run(applications[client]::close);
+        if (applications[client].hasPrepared) {
+            broker.closeOtherLinks(applications[client].name);
+        }
         start(client);
     }
 

@@ -23,6 +23,9 @@ public interface ModelBroker extends AutoCloseable {
         restart(false);
     }
 
+    /** Ends the links of a connection that bypass the {@link #ports}, and so the application's proxies. */
+    default void closeOtherLinks(String connectionName) {}
+
     @Override
     void close();
 

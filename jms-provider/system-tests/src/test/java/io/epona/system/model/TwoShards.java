@@ -2,7 +2,9 @@ package io.epona.system.model;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
@@ -43,6 +45,20 @@ final class TwoShards implements ModelBroker {
         int first = random.nextInt(2);
         shards.get(first).restart(isGraceful);
         shards.get(1 - first).restart(isGraceful);
+    }
+
+    @Override
+    public void closeOtherLinks(String connectionName) {
+        JmsCall.run(() -> {
+            try (EponaAdmin admin = EponaAdmin.connect(shards.get(1 - entry).uri() + "?shardRouting=0")) {
+                List<Map<String, Object>> rows = new ArrayList<>();
+                admin.forEachRow("connections", "", rows::add);
+                rows.stream()
+                        .filter(row -> connectionName.equals(row.get("name")))
+                        // It may end by itself meanwhile.
+                        .forEach(row -> JmsCall.attempt(() -> admin.closeConnection((String) row.get("connection"))));
+            }
+        });
     }
 
     @Override
