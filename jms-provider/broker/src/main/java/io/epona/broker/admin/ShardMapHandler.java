@@ -74,7 +74,8 @@ public final class ShardMapHandler {
                 && (shard == 0
                         ? map.version() > 1
                         : !map.addresses().containsKey(shard) || ShardSets.contains(map.shardsWithSlots(), shard))) {
-            throw wrongShard("broker has lost the data of this shard: shard=" + shard);
+            throw wrongShard(
+                    "broker has lost the data of this shard, restore all shards or replace this one: shard=" + shard);
         } else if (current != null && (current.id() != map.id() || shards.shard() != shard)) {
             throw wrongShard("broker is another shard, or one of another deployment: shard=" + shard + " found="
                     + shards.shard());

@@ -146,15 +146,8 @@ public final class Shards {
     private int join(ShardMapEditor editor, ShardMap known, boolean isFirst, AdminRequests joiner, String address)
             throws JMSException {
         ShardMapEditor.valid(() -> known.withShard(address));
-        ShardState state = ShardState.read(joiner);
-        state.requireFit(address);
-        List<String> content = ShardState.backlog(joiner, "");
-        if (state.map() != null || !content.isEmpty()) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    "a new shard needs a new data directory: address=" + address
-                            + (state.map() == null ? " has=\"" + content.get(0) + '"' : " isShard=" + state.shard()));
-        } else if (isFirst) {
+        requireEmpty(joiner, address);
+        if (isFirst) {
             shards.on(0).setShardMap(0, known);
             // One broker under two addresses would be shard 0 and lack shard 1 for good.
             if (ShardState.read(joiner).map() != null) {
@@ -168,6 +161,50 @@ public final class Shards {
         shards.on(0).setShardMap(0, next);
         joiner.setShardMap(current.nextShard(), next);
         return current.nextShard();
+    }
+
+    private static void requireEmpty(AdminRequests joiner, String address) throws JMSException {
+        ShardState state = ShardState.read(joiner);
+        state.requireFit(address);
+        List<String> content = ShardState.backlog(joiner, "");
+        if (state.map() != null || !content.isEmpty()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "a new shard needs a new data directory: address=" + address
+                            + (state.map() == null ? " has=\"" + content.get(0) + '"' : " isShard=" + state.shard()));
+        }
+    }
+
+    /**
+     * Accepts that a shard other than 0 has lost its data, and makes the new broker or cluster at its address that shard. This
+     * loses the shard's messages, and its part of every unfinished transaction. It does not finish an interrupted move.
+     */
+    public void replace(int shard, MoveOptions options) throws JMSException {
+        ShardMap map = ShardState.read(shards.on(0)).map();
+        if (map == null || shard == 0 || !map.addresses().containsKey(shard)) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    (shard == 0 ? "shard 0 cannot be replaced" : "no such shard") + ": shard=" + shard);
+        }
+        ResumableConnection link = connection.connectTo(map.addresses().get(shard));
+        try {
+            link.handshake("");
+            AdminRequests joiner = new AdminRequests(link.openSession(false));
+            if (!map.blankPredecessor().equals(ShardState.read(joiner).map())) {
+                requireEmpty(joiner, map.addresses().get(shard));
+                new DefinitionCopier(List.of(shards.on(0)), (name, isQueue) -> true).copyTo(List.of(joiner));
+                joiner.setShardMap(shard, map.blankPredecessor());
+            }
+            joiner.setShardMap(shard, map);
+        } finally {
+            link.close();
+        }
+        new ShardMapEditor(connection, shards, session.lock(), options)
+                .await(
+                        "shard " + shard + " is not reachable yet",
+                        () -> isReachable(shard)
+                                ? List.of()
+                                : List.of(map.addresses().get(shard)));
     }
 
     /**

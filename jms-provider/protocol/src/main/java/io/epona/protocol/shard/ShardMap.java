@@ -206,6 +206,11 @@ public final class ShardMap {
         return new ShardMap(newId, version, addresses, rules);
     }
 
+    /** The previous version without any rule, which a broker accepts although it lacks the data of a shard. */
+    public ShardMap blankPredecessor() {
+        return new ShardMap(id, version - 1, addresses, List.of());
+    }
+
     /** The next version, with another shard under the number {@link #nextShard}. */
     public ShardMap withShard(String address) {
         SortedMap<Integer, String> changed = new TreeMap<>(addresses);

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             ShardsAddCommand.class,
             ShardsMoveCommand.class,
             ShardsDrainCommand.class,
+            ShardsReplaceCommand.class,
             ShardsResumeCommand.class
         })
 public final class ShardsCommand {}

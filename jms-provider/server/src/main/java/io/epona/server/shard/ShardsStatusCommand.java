@@ -44,6 +44,10 @@ final class ShardsStatusCommand implements Callable<Integer> {
             } else {
                 printShards(overview.status(), out);
                 printRules(overview.status(), out);
+                if (overview.status().rules().stream()
+                        .anyMatch(rule -> !rule.move().isEmpty())) {
+                    out.println("a move is unfinished; unless its command is still running, run epona shards resume");
+                }
                 overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
                 overview.findings().forEach(finding -> out.println(finding.line()));
             }

@@ -81,6 +81,7 @@ class ShardCommandsTest {
 
         assertLine(err(1, "shards drain 1 --timeout 1"), "blocked.*shard 1 has earlier messages.*orders");
         assertLine(out(0, "shards status"), "move waits for: shard=1 .*orders");
+        assertLine(out(0, "shards status"), "run epona shards resume");
         assertLine(out(4, "status"), "unfinished move: destinations=queue://orders phase=assigned");
         out(0, "shards resume --force");
         assertLine(err(1, "shards drain 1 --force --timeout 1"), "shard 1 is not empty");
@@ -117,6 +118,9 @@ class ShardCommandsTest {
         assertLine(err(2, "shards move queue://other --to 0,"), "--to must be");
         assertLine(err(2, "shards resume --timeout -1"), "timeout must be");
 
+        assertLine(err(1, "shards replace 1"), "needs a new data directory.*isShard=1");
+        assertLine(err(1, "shards replace 0"), "shard 0 cannot be replaced");
+        assertLine(err(1, "shards replace 9"), "no such shard");
         assertEquals(before, out(0, "shards status --json"));
     }
 

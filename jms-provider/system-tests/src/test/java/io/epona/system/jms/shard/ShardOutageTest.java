@@ -112,6 +112,25 @@ class ShardOutageTest extends ShardedJmsTest {
     }
 
     @Test
+    void shouldReplaceAShardThatHasLostItsDataWhileAClientIsConnected() throws Exception {
+        Session session = connect(uri(0)).createSession();
+        session.createSharedDurableConsumer(NEWS, "kept").close();
+        send(session, REMOTE, null, "lost");
+        stop(1);
+        start(1, "empty");
+
+        admin.shards().replace(1, MoveOptions.DEFAULT);
+
+        send(session, REMOTE, null, "m");
+        assertEquals(List.of("m"), receive(session.createConsumer(REMOTE), 1));
+        List<Object> subscriptions = new ArrayList<>();
+        admin.shards().forEachRow(1, "subscriptions", "", row -> subscriptions.add(row.get("subscription")));
+        assertEquals(List.of("kept"), subscriptions);
+        admin.shards().drain(1, MoveOptions.DEFAULT);
+        assertEquals(Set.of(0), admin.shards().addresses().keySet());
+    }
+
+    @Test
     void shouldFailTheConnectionOnceAllShardsAreOverdue() throws Exception {
         Session session = connect(uri(0) + SHORT_OUTAGE).createSession();
         MessageConsumer consumer = session.createConsumer(LOCAL);
