@@ -7,7 +7,6 @@ import io.epona.jms.receive.ConsumerLifecycle;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.text.Beginning;
@@ -233,19 +232,11 @@ public final class ShardedConsumers {
         homeOf(queue, true).browsing().check(queue, selector);
     }
 
-    /**
-     * Takes a snapshot of a queue on each shard. One that is unreachable fails the browser if it has slots of the queue, and is otherwise
-     * left out.
-     */
+    /** Takes a snapshot of a queue on each shard. It needs all of them, since one without slots may have dead letters. */
     public ShardedBrowser browse(String queue, String selector) throws JMSException {
         ShardedBrowser browser = new ShardedBrowser();
         for (ClientSession session : shards.of(queue)) {
-            ShardMap map = shards.map();
-            if (map == null
-                    || shards.isConnected(session)
-                    || ShardSets.contains(map.shardsOf(queue, true), session.shard())) {
-                browser.add(session, session.browsing().snapshot(queue, selector));
-            }
+            browser.add(session, session.browsing().snapshot(queue, selector));
         }
         return browser;
     }

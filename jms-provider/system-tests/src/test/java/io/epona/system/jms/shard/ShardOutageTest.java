@@ -90,6 +90,17 @@ class ShardOutageTest extends ShardedJmsTest {
     }
 
     @Test
+    void shouldNotBrowseAPartOfAQueue() throws Exception {
+        Session session = connect(uri(0) + SHORT_OUTAGE).createSession();
+        stop(1);
+
+        assertFails(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "shard=1",
+                () -> session.createBrowser(LOCAL).getEnumeration());
+    }
+
+    @Test
     void shouldListInPartOnlyOnRequestAndChangeNothing() throws Exception {
         stop(1);
 
