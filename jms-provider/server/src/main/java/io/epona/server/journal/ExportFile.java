@@ -22,6 +22,9 @@ final class ExportFile implements Closeable {
 
     static final long VERSION = 2;
 
+    /** The version that adds the records and fields of a shard, and is written only for one. */
+    static final long SHARD_VERSION = 3;
+
     /** The record that ends a complete file. */
     static final String END = "end";
 

@@ -57,7 +57,7 @@ final class JournalExport {
 
     /** @return the exit code */
     int run() throws CommandFailedException, IOException, JournalOpenException {
-        printLine(ExportFile.header(filter.isMessagesOnly() ? ExportFile.MESSAGES_VERSION : ExportFile.VERSION));
+
         long before = -1;
         int scans = 0;
         boolean isDone = false;
@@ -130,6 +130,8 @@ final class JournalExport {
     }
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
+        long version = source.shard().isPresent() ? ExportFile.SHARD_VERSION : ExportFile.VERSION;
+        printLine(ExportFile.header(filter.isMessagesOnly() ? ExportFile.MESSAGES_VERSION : version));
         boolean isWhole = filter.isEverything() && !filter.isMessagesOnly();
         source.shard()
                 .ifPresent(shard -> err.println("journal is that of a shard, and the export has only its part"

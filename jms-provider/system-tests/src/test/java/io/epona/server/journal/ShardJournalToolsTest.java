@@ -44,6 +44,7 @@ class ShardJournalToolsTest {
         CliRun export = run("", "export", copy);
 
         assertRun(CliExitCode.OK, "has only its part: shard=1", export);
+        assertEquals("{\"epona\":\"messages\",\"version\":3}", export.out().get(0));
         assertTrue(export.out().containsAll(List.of(SHARD, BRANCH, OUTCOME)), export::toString);
         assertRun(CliExitCode.INCOMPLETE, "without its identity", run("", "export", copy, "--messages-only"));
     }
@@ -76,7 +77,7 @@ class ShardJournalToolsTest {
     }
 
     private static String export(String... records) {
-        return "{\"epona\":\"messages\",\"version\":2}\n" + SENT + "\n" + String.join("\n", records)
+        return "{\"epona\":\"messages\",\"version\":3}\n" + SENT + "\n" + String.join("\n", records)
                 + "\n{\"record\":\"end\",\"messages\":1,\"complete\":true}\n";
     }
 
