@@ -50,7 +50,15 @@ class ShardModelSystemTest {
                 ModelTestFeature.DEAD_LETTERS,
                 ModelTestFeature.EXPIRY,
                 ModelTestFeature.LONG_NAMES));
-        return runner(brokers, leftOut, "queue://wages", "topic://#");
+        // Limits may still dead-letter, on the shard of the source.
+        return runner(
+                brokers,
+                leftOut,
+                "queue://wages",
+                "topic://#",
+                "queue://DLQ.wages",
+                "queue://DLQ.prices.#",
+                "queue://DLQ.news.#");
     }
 
     private ModelTestRunner runner(
