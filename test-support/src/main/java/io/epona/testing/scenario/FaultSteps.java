@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 /** Time, crashes, lost clients and a full disk. */
 final class FaultSteps {
     private static final int FULL_DISK_STEPS = 8;
+    private static final int MAX_RECOVERIES = 10;
 
     private FaultSteps() {}
 
@@ -75,6 +76,17 @@ final class FaultSteps {
         }
     }
 
+    /** Each recovery while the numbers are ahead of the clock skips another minute, and a crash may be followed by several. */
+    private static void passSkipsOfCrash(RunContext run) {
+        for (int i = 0; i < MAX_RECOVERIES; i++) {
+            run.verify();
+            long nowMs = run.faults.nowMs() + 60_000;
+            run.ticksMs.add(nowMs);
+            setClock(run, nowMs);
+            run.model.setClock(nowMs);
+        }
+    }
+
     /** The clock is wrong for a while, perhaps through a restart. */
     private static void setClockBackBriefly(RunContext run, long stepMs) {
         long nowMs = run.faults.nowMs();
@@ -92,8 +104,12 @@ final class FaultSteps {
         if (isRestarted) {
             run.verify();
             passTime(run, 1);
+            boolean hasCrashed = run.hasCrashed();
             run.verify();
             passTime(run, 60);
+            if (hasCrashed || run.hasCrashed()) {
+                passSkipsOfCrash(run);
+            }
         }
     }
 
