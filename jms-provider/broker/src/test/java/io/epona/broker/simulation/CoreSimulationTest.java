@@ -63,6 +63,7 @@ class CoreSimulationTest {
             "ShardMapApplied",
             "SetShardMap",
             "ResolveBranch",
+            "EndBackupHold",
             "CreateSubscription");
 
     private final WireCoverage coverage = new WireCoverage();

@@ -79,6 +79,7 @@ class ClientBrokerSimulationTest {
             "slots moved",
             "shard drained",
             "move interrupted",
+            "backup hold ended",
             "resolved in doubt");
 
     private final Set<String> occurred = new TreeSet<>();

@@ -6,6 +6,13 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Shards;
 import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.link.BackupRequestSender;
+import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.link.ShardListener;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.protocol.EponaUri;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.JMSException;
@@ -72,6 +79,7 @@ final class ShardOperator {
                         + (workload.uses(Feature.COMPETING_CONSUMERS, 3) ? Source.COMPETED : Source.SOLO).label();
                 List<Integer> targets = Scenario.oneOf(workload.random, LATER_PLACEMENTS);
                 repeat("slots moved", shards -> shards.move(queue, targets, false, options()));
+                holdForBackup(workload.random.nextInt(THIRD + 1));
             }
             if (workload.random.nextBoolean()) {
                 repeat("shard drained", shards -> {
@@ -82,6 +90,34 @@ final class ShardOperator {
                 });
             }
         });
+    }
+
+    /** Has a shard withhold its output as for a backup. It is a fault if that is too slow or dies. */
+    private void holdForBackup(int shard) {
+        ResumableConnection link = null;
+        try {
+            link = ResumableConnection.connect(
+                    new BrokerUriAndCredentials(EponaUri.parse(scenario.uri(shard, "")), Credentials.ANONYMOUS),
+                    new SharedClientResources(machine.newPlatform()),
+                    ShardListener.NONE,
+                    failure -> {});
+            link.handshake("");
+            BackupRequestSender backup = new BackupRequestSender(link);
+            long snapshot = backup.begin(true).id();
+            boolean isFaulty = !scenario.isHealthy();
+            Coroutine.delay(
+                    VirtualScheduler.ms(isFaulty ? Scenario.oneOf(workload.random, List.of(1, 200, 3_000)) : 20));
+            if (!isFaulty || workload.random.nextBoolean()) {
+                backup.endHold(snapshot);
+                backup.end(snapshot);
+                workload.observer.count("backup hold ended", "");
+            }
+        } catch (JMSException e) {
+            workload.observer.trace("backup failed " + e.getMessage());
+        }
+        if (link != null) {
+            link.close();
+        }
     }
 
     /** A short timeout interrupts the change while it waits. */
