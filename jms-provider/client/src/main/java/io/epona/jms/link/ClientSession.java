@@ -347,6 +347,11 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     @Override
+    public boolean isRecovering() {
+        return transactions.isRecovering();
+    }
+
+    @Override
     public void onBranchCompleted(boolean isUndone) throws JMSException {
         boolean isToEnd;
         lock.lock();

@@ -79,9 +79,11 @@ public final class SessionSender {
             throws JMSException {
         assert lock.isHeld();
         session.checkNotEnded();
-        if (!sends.hasRoom()) {
-            sends.awaitRoom(destination.name(), () -> !isAwaited && canKeep(message));
-        }
+        do {
+            if (!sends.hasRoom()) {
+                sends.awaitRoom(destination.name(), () -> !isAwaited && canKeep(message));
+            }
+        } while (isTransacted && transactions.awaitPendingRecovery());
     }
 
     /** A resume sends a pending rollback after the buffered messages, which it would discard. */

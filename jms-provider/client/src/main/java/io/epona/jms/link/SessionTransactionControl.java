@@ -66,6 +66,18 @@ public final class SessionTransactionControl {
         return receiving.isRecovering();
     }
 
+    /**
+     * Waits for a rollback whose caller has not, and returns whether there was one. New work must not follow it earlier: a resume
+     * repeats it after that work, whose commit would also acknowledge what it requeues. Lock held.
+     */
+    boolean awaitPendingRecovery() throws JMSException {
+        if (!isRecovering()) {
+            return false;
+        }
+        lock.await(() -> !isRecovering(), lock.responseWait("recover"));
+        return true;
+    }
+
     /** Why the current transaction can no longer commit; usually null. Lock held. */
     public ErrorCodeAndText rollbackCause() {
         return transaction.rollbackCause();
@@ -125,7 +137,7 @@ public final class SessionTransactionControl {
 
     /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
     private boolean canCommit() {
-        return lock.isLinked() || transaction.isEmpty() && !lock.isFailedOrClosed();
+        return lock.isLinked() && !isRecovering() || transaction.isEmpty() && !lock.isFailedOrClosed();
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */

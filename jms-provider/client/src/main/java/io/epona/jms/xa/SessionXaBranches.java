@@ -54,6 +54,9 @@ public final class SessionXaBranches {
         /** Throws if the session has been closed at the broker. Lock held. */
         void checkNotEnded() throws JMSException;
 
+        /** Whether a rollback has yet to be answered, which a resume would repeat after any later work. Lock held. */
+        boolean isRecovering();
+
         /** Removes closed consumers whose deliveries are all settled. Lock held. */
         void forgetSettled();
 
@@ -120,7 +123,7 @@ public final class SessionXaBranches {
         lock.lock();
         try {
             checkStart(xid, kind);
-            lock.await(lock::isLinked, lock.responseWait("start branch xid=" + xid));
+            lock.await(() -> lock.isLinked() && !owner.isRecovering(), lock.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
             RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {});

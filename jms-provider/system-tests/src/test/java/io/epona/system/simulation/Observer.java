@@ -79,10 +79,17 @@ final class Observer {
         boolean isUnknown = code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERRUPTED;
         if (!EXPLICABLE.contains(code) && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
-        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected)) {
+        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(code)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
         }
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
+    }
+
+    /** A slow link may take longer for a large message than a move waits at its fence. */
+    private boolean hasMissedFence(ErrorCode code) {
+        return code == ErrorCode.WRONG_SHARD
+                && scenario.has(Feature.SLOW_MACHINE)
+                && scenario.has(Feature.LARGE_MESSAGES);
     }
 
     private void onForgotten(JMSException e) {
