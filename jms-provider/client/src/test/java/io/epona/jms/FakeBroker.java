@@ -13,6 +13,7 @@ import io.epona.protocol.wire.CloseSessionDecoder;
 import io.epona.protocol.wire.CommitDecoder;
 import io.epona.protocol.wire.CreateTemporaryDecoder;
 import io.epona.protocol.wire.DeleteTemporaryDecoder;
+import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.HeldMoreDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.LoadDecoder;
@@ -257,6 +258,7 @@ public final class FakeBroker implements AutoCloseable {
                     to.acknowledgeConfirmed(acknowledge.session(), acknowledge.sequence());
                 }
             }
+            case DisconnectDecoder.TEMPLATE_ID -> to.endOutput();
             case BrowseDecoder.TEMPLATE_ID -> show(to, new BrowseDecoder().wrapAndApplyHeader(frame, 0, header));
             default -> respond(to, template, frame, header);
         }

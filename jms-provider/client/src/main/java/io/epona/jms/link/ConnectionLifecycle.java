@@ -486,11 +486,12 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     /**
-     * Sends the disconnect and closes the link.
+     * Sends the disconnect, and gives the broker a moment to close the link.
      *
      * @param whenClosed runs once the last link is closed, or after a timeout
      */
     void close(Runnable whenClosed) {
+        boolean isResuming = state == ConnectionState.LOST && hasBeenLost;
         moveTo(ConnectionState.CLOSED);
         closed.thenRun(whenClosed);
         reconnects.stop();
@@ -505,10 +506,20 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 extendTransferDeadline();
             }
             // A broker that does not read must not block the close.
-            Future<?> timer = loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            closed.thenRun(() -> timer.cancel(false));
-            endReader(FrameReader::disconnect);
+            FrameReader closing = reader;
+            whileClosing(() -> {
+                closing.close();
+                whileClosing(this::onCloseTimeout);
+            });
+            // Before the resume is complete, the broker does not know which deliveries the application has seen.
+            endReader(isResuming ? ended -> ended.end(reason) : FrameReader::disconnect);
         }
+    }
+
+    /** Runs a task after the close timeout, unless the link is closed by then. */
+    private void whileClosing(Runnable task) {
+        Future<?> timer = loop.schedule(task, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        closed.thenRun(() -> timer.cancel(false));
     }
 
     private void extendTransferDeadline() {
@@ -516,9 +527,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void onCloseTimeout() {
-        if (!closed.isDone() && loop.nowNs() - transferDeadlineNs < 0) {
-            loop.schedule(this::onCloseTimeout, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        } else if (!closed.isDone()) {
+        if (loop.nowNs() - transferDeadlineNs < 0) {
+            whileClosing(this::onCloseTimeout);
+        } else {
             WaitTimeouts.warn("connectionClose", CLOSE_TIMEOUT_MS);
             closed.complete(null);
         }

@@ -56,8 +56,8 @@ final class FrameReader implements FrameListener {
     private int brokerVersion;
 
     private boolean isEnded;
-    /** Whether a message was damaged. Later frames are dropped, since they would overtake its resend. */
-    private boolean isDamaged;
+    /** Whether frames are dropped: after a disconnect, and after a damaged message, whose resend they would overtake. */
+    private boolean isDiscarding;
 
     private ErrorCodeAndText reason = LOST;
 
@@ -94,10 +94,13 @@ final class FrameReader implements FrameListener {
         link.close();
     }
 
-    /** Closes the link gracefully. */
+    /**
+     * Starts a graceful close, which the broker completes. Closing the socket now could lose it: 1. The broker is still
+     * sending. 2. The closed socket responds with a reset. 3. The broker's write fails before it has read the frame.
+     */
     void disconnect() {
+        isDiscarding = true;
         writeNow(ConnectionFrameEncoder.disconnect(null, ""));
-        close();
     }
 
     /** Closes the link, and sends the reason to a broker that will not take it for a graceful close. */
@@ -113,7 +116,7 @@ final class FrameReader implements FrameListener {
 
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
-        if (isDamaged) {
+        if (isDiscarding) {
             return;
         }
         header.wrap(buffer, offset);
@@ -125,7 +128,7 @@ final class FrameReader implements FrameListener {
                 dispatch(buffer, offset, length);
             }
         } catch (DamagedMessageException e) {
-            isDamaged = true;
+            isDiscarding = true;
             end(new ErrorCodeAndText(ErrorCode.DAMAGED_IN_TRANSIT, e.getMessage()));
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             onMalformed(

@@ -231,7 +231,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /**
      * Disconnects, so that the broker discards the connection's state. Close the sessions first. Blocks until the
-     * disconnect is sent, for a second or two at most unless a large message is on its way: a process that exits without it would leave its messages locked
+     * broker has read the disconnect, for a second or two at most unless a large message is on its way: a process that exits without it would leave its messages locked
      * for a while. The close is deferred while a closed session takes part in an XA branch that can still be completed.
      */
     public void close() {
