@@ -139,10 +139,18 @@ public final class ShardedConsumer {
         List<ShardConsumer> polled = attached;
         for (int i = 0; i < polled.size(); i++) {
             ShardConsumer each = polled.get((turn + i) % polled.size());
-            if (polled.size() > 1) {
-                each.session().receiving().surplus().fetchNow(each.consumer());
+            try {
+                if (polled.size() > 1) {
+                    each.session().receiving().surplus().fetchNow(each.consumer());
+                }
+                each.session().receiving().pollBroker(each.consumer(), hasNotWaited);
+            } catch (JMSException e) {
+                // A shard that was removed meanwhile has no messages, and its closed link is no failure of the
+                // consumer.
+                if (attached.contains(each)) {
+                    throw e;
+                }
             }
-            each.session().receiving().pollBroker(each.consumer(), hasNotWaited);
             if (polled.size() > 1 && attached.contains(each) && each.peek() != null) {
                 return;
             }

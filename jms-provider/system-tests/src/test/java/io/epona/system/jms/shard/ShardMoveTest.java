@@ -10,6 +10,10 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.HeartbeatDecoder;
+import io.epona.protocol.wire.LookDecoder;
+import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -25,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -73,6 +78,30 @@ class ShardMoveTest extends ShardedJmsTest {
         assertEquals(Collections.nCopies(GROUPS, expected), List.copyOf(received.values()));
         assertEquals(Set.of(0, 2), admin.shards().addresses().keySet());
         send(connect(uri(1)).createSession(), ORDERS, "through the removed shard", "m");
+    }
+
+    @Test
+    void shouldNotFailAPollThatWaitsForAShardWhileThatIsRemoved() throws Exception {
+        try (FrameProxy proxy = new FrameProxy(port(2))) {
+            admin.shards().add(proxy.uri(), MoveOptions.DEFAULT);
+            Session session = connect(uri(0) + "?prefetchMessages=0").createSession();
+            MessageConsumer consumer = session.createConsumer(ORDERS);
+            assertNull(consumer.receiveNoWait());
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == LookDecoder.TEMPLATE_ID) {
+                    frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+                }
+                return frame.limit();
+            });
+            send(session, ORDERS, null, "m");
+            assertEquals(List.of("m"), receive(consumer, 1));
+            FutureTask<Message> poll = new FutureTask<>(consumer::receiveNoWait);
+            new Thread(poll).start();
+
+            admin.shards().drain(2, MoveOptions.DEFAULT);
+
+            assertNull(poll.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        }
     }
 
     private static void record(Message message, Map<String, List<String>> received) {
