@@ -12,6 +12,11 @@
     <artifactId>epona-cluster</artifactId>
     <name>Epona cluster</name>
 
+    <properties>
+        <!-- These tests mostly wait for elections. -->
+        <forkCount>3</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.epona</groupId>

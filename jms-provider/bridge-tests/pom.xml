@@ -14,6 +14,8 @@
     <description>Tests the bridge against Artemis and ActiveMQ Classic.</description>
 
     <properties>
+        <!-- One for each peer, and one for two Eponas. -->
+        <forkCount>3</forkCount>
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
         <skipTests>false</skipTests>

@@ -183,6 +183,7 @@
                                 <include>${twin.tests}</include>
                             </includes>
                             <reportNameSuffix>twin</reportNameSuffix>
+                            <forkCount>3</forkCount>
                         </configuration>
                     </execution>
                 </executions>
@@ -237,7 +238,7 @@
                 </property>
             </activation>
             <properties>
-                <lightForkCount>3</lightForkCount>
+                <lightForkCount>4</lightForkCount>
                 <!-- An initialized Flight Recorder would hide a leak from ClassLoaderTest, so they do not share a JVM. -->
                 <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java, **/FlightRecorderTest.java</heavy.tests>
             </properties>

@@ -312,14 +312,12 @@ public final class NioBuffer implements ByteOrderBufferAccessors, AsciiNumberCod
             Arrays.fill(array, base + index, base + index + length, value);
             return;
         }
-        long eight = (value & 0xFFL) * 0x0101_0101_0101_0101L;
-        int end = base + index + length;
-        int at = base + index;
-        for (; at <= end - Long.BYTES; at += Long.BYTES) {
-            DIRECT_LONG.set(byteBuffer, at, eight);
+        if (length > 0) {
+            byteBuffer.put(base + index, value);
         }
-        for (; at < end; at++) {
-            byteBuffer.put(at, value);
+        // A bulk copy is much faster than a loop, most of all before the JIT has compiled that.
+        for (int filled = 1; filled < length; filled += Math.min(filled, length - filled)) {
+            byteBuffer.put(base + index + filled, byteBuffer, base + index, Math.min(filled, length - filled));
         }
     }
 

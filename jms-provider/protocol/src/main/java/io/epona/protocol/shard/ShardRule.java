@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -52,18 +51,21 @@ public final class ShardRule {
         this.phase = phase;
         this.sourceSlots = sourceSlots;
         this.targetSlots = targetSlots;
-        IntPredicate isMoving = slot -> sourceSlots.charAt(slot) != targetSlots.charAt(slot);
-        this.finalShards = shardsOf(targetSlots, slot -> true);
-        this.sources = shardsOf(sourceSlots, isMoving);
-        this.targets = shardsOf(targetSlots, isMoving);
+        int finalSet = 0;
+        int sourceSet = 0;
+        int targetSet = 0;
+        for (int slot = 0; slot < SLOTS; slot++) {
+            int target = ShardSets.of(shardOf(targetSlots, slot));
+            finalSet |= target;
+            if (sourceSlots.charAt(slot) != targetSlots.charAt(slot)) {
+                sourceSet |= ShardSets.of(shardOf(sourceSlots, slot));
+                targetSet |= target;
+            }
+        }
+        this.finalShards = finalSet;
+        this.sources = sourceSet;
+        this.targets = targetSet;
         this.shards = finalShards | sources;
-    }
-
-    private static int shardsOf(String slots, IntPredicate isCounted) {
-        return IntStream.range(0, SLOTS)
-                .filter(isCounted)
-                .map(slot -> ShardSets.of(shardOf(slots, slot)))
-                .reduce(0, (set, other) -> set | other);
     }
 
     private static int shardOf(String slots, int slot) {
@@ -251,7 +253,12 @@ public final class ShardRule {
     }
 
     private static boolean isSlots(String text) {
-        return text.length() == SLOTS && text.matches("[0-9a-f]*");
+        for (char digit : text.toCharArray()) {
+            if ((digit < '0' || digit > '9') && (digit < 'a' || digit > 'f')) {
+                return false;
+            }
+        }
+        return text.length() == SLOTS;
     }
 
     /** The rule's line in the map. */
