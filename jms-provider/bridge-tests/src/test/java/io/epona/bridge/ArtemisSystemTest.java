@@ -1,6 +1,13 @@
 package io.epona.bridge;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +29,8 @@ class ArtemisSystemTest extends PeerTest {
     }
 
     @Test
-    void shouldReportTheDelayedMessagesThatAreLeft() throws Exception {
+    void shouldMoveADelayedMessageInAndOutWithItsDueTimeOnlyOnRequest() throws Exception {
+        long dueMs = Clock.systemUTC().millis() + TimeUnit.HOURS.toMillis(1);
         try (JMSContext context = peerFactory().createContext()) {
             context.createProducer()
                     .setDeliveryDelay(TimeUnit.HOURS.toMillis(1))
@@ -30,5 +38,22 @@ class ArtemisSystemTest extends PeerTest {
         }
 
         Migrate.run(inwards(peer().classPath()), "--dry-run", "queue://later").expect(4, " 0 0 1");
+
+        Migrate.run(inwards(peer().classPath()), "--delayed", "queue://later").expect(0, " 1 0 0");
+        assertDelayedInEpona("later", dueMs);
+        Migrate.run(outwards(peer().classPath()), "--delayed", "queue://later=queue://back")
+                .expect(0, " 1 0 0");
+        Migrate.run(inwards(peer().classPath()), "--delayed", "--guarantee", "xa", "queue://back")
+                .expect(0, " 1 0 0");
+        assertDelayedInEpona("back", dueMs);
+    }
+
+    private void assertDelayedInEpona(String queue, long sentDueMs) throws JMSException {
+        try (EponaAdmin admin = EponaAdmin.connect(eponaUrl())) {
+            List<Long> duesMs = new ArrayList<>();
+            admin.delayed(queue).forEach(row -> duesMs.add((Long) row.get("dueMs")));
+            assertEquals(1, duesMs.size());
+            assertEquals(sentDueMs, duesMs.get(0), Await.TIMEOUT_MS);
+        }
     }
 }

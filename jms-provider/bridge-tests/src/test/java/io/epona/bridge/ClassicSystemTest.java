@@ -90,6 +90,17 @@ class ClassicSystemTest extends PeerTest {
     }
 
     @Test
+    void shouldMoveAtLeastOnceButRejectDelayedMessages() throws Exception {
+        Numbers.send(eponaFactory(), "plain", 0, 3);
+
+        Migrate.run(outwards(peer().classPath()), "--delayed", "queue://plain").expect(2, "run epona bridge until");
+        Migrate.run(outwards(peer().classPath()), "--guarantee", "at-least-once", "queue://plain")
+                .expect(0, " 3 0 0");
+
+        Numbers.assertReceived(peerFactory(), "plain", 3, () -> "");
+    }
+
+    @Test
     void shouldNotPrintAPasswordOfAUrl() {
         Migrate run = Migrate.run(List.of(
                 "--from",

@@ -77,7 +77,8 @@ class TwoEponasTest {
 
     private FlowStatus bridge(Provider from, Provider to, String ends, String selector) throws Exception {
         Flow flow = new Flow(
-                new FlowSettings(from, to, null, null, selector, 3, Long.MAX_VALUE, false), FlowEnds.parse(ends));
+                new FlowSettings(from, to, null, null, selector, 3, Long.MAX_VALUE, false, false),
+                FlowEnds.parse(ends));
         bridges.add(Bridge.start(List.of(flow)));
         return flow.status();
     }
@@ -178,6 +179,21 @@ class TwoEponasTest {
                 .expect(4, "queue://orders queue://orders 2 1 1");
 
         Numbers.assertReceived(factory(west), "orders", 2, () -> "");
+    }
+
+    @Test
+    void shouldLetASecondBridgeWaitAsAStandbyAndThenContinue() throws Exception {
+        FlowStatus first = bridge(provider(east), provider(west), "queue://orders", null);
+        Numbers.send(factory(east), "orders", 0, 5);
+        await(() -> first.moved() == 5, first);
+        FlowStatus standby = bridge(provider(east), provider(west), "queue://orders", null);
+        await(() -> standby.failures() > 0, standby);
+
+        bridges.get(0).stop();
+        Numbers.send(factory(east), "orders", 5, 10);
+
+        Numbers.assertReceived(factory(west), "orders", 10, standby.problem()::toString);
+        await(() -> standby.moved() == 5, standby);
     }
 
     @Test

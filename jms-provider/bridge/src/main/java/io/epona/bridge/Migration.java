@@ -93,7 +93,12 @@ public final class Migration {
             running.remove(flow);
             QueueSurvey left = QueueSurvey.of(settings, flow.ends());
             fruitlessRuns = flow.status().moved() == before ? fruitlessRuns + 1 : 0;
-            if (!isIdle || left.total() == left.hidden() || fruitlessRuns == MAX_FRUITLESS_RUNS) {
+            // Last, so that a target which accepts nothing has not made them due early.
+            boolean releases =
+                    isIdle && settings.movesDelayed() && left.hidden() > 0 && fruitlessRuns < MAX_FRUITLESS_RUNS;
+            if (releases) {
+                settings.source().releaseDelayed(flow.ends().source().name());
+            } else if (!isIdle || left.total() == left.hidden() || fruitlessRuns == MAX_FRUITLESS_RUNS) {
                 return new Result(
                         flow.ends(), flow.status().moved(), flow.status().parked(), left.total());
             }

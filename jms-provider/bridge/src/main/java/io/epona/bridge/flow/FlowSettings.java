@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param batchSize the maximum number of messages in a transaction
  * @param maxBodySize messages with a larger body are parked
  * @param renamesProperties whether to replace what makes a property's name invalid, instead of parking its message
+ * @param movesDelayed whether the source has released delayed messages early, so that the target must delay them
  */
 public record FlowSettings(
         Provider source,
@@ -26,7 +27,8 @@ public record FlowSettings(
         String selector,
         int batchSize,
         long maxBodySize,
-        boolean renamesProperties) {
+        boolean renamesProperties,
+        boolean movesDelayed) {
     /** Half of Epona's default duplicate window. */
     public static final int MAX_BATCH_SIZE = 10_000;
 
@@ -52,6 +54,11 @@ public record FlowSettings(
         } else if (guarantee == Guarantee.XA && !(source.hasXa() && target.hasXa())) {
             throw new IllegalArgumentException(
                     "connection factory has no XA: name an XAConnectionFactory, or accept duplicates with --guarantee at-least-once");
+        } else if (movesDelayed && selector != null) {
+            throw new IllegalArgumentException("--delayed would also release the messages that --selector leaves");
+        } else if (movesDelayed && (source.lacksDeliveryDelay() || target.lacksDeliveryDelay())) {
+            throw new IllegalArgumentException(
+                    "--delayed does not work with ActiveMQ Classic: run epona bridge until the messages are due");
         }
     }
 

@@ -23,6 +23,7 @@ final class FlowTarget implements AutoCloseable {
     private final ProviderSession connection;
     private final Map<DestinationName, Destination> destinations = new HashMap<>();
     private MessageProducer producer;
+    private long delayMs;
 
     /** @param clientId null for none */
     FlowTarget(FlowSettings settings, String clientId) throws JMSException {
@@ -57,18 +58,24 @@ final class FlowTarget implements AutoCloseable {
                 return;
             }
         }
+        long nowMs = Clock.systemUTC().millis();
+        setDelay(Math.max(0, portable.dueMs() - nowMs));
         try {
-            producer.send(
-                    message,
-                    portable.deliveryMode(),
-                    portable.priority(),
-                    portable.timeToLiveMs(Clock.systemUTC().millis()));
+            producer.send(message, portable.deliveryMode(), portable.priority(), portable.timeToLiveMs(nowMs));
         } catch (JMSException e) {
             if (!(e instanceof MessageFormatException)
                     && !ErrorCode.MESSAGE_TOO_LONG.label().equals(e.getErrorCode())) {
                 throw e;
             }
             entry.park(e);
+        }
+    }
+
+    /** A client for JMS 1.1 lacks the method, so it is called only for a change. */
+    private void setDelay(long newDelayMs) throws JMSException {
+        if (newDelayMs != delayMs) {
+            producer.setDeliveryDelay(newDelayMs);
+            delayMs = newDelayMs;
         }
     }
 

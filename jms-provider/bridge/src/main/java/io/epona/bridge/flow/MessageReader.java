@@ -79,7 +79,8 @@ final class MessageReader {
                             replyTo(message),
                             message.getJMSDeliveryMode(),
                             message.getJMSPriority(),
-                            message.getJMSExpiration()));
+                            message.getJMSExpiration(),
+                            dueMs(message)));
             if (body.size() > settings.maxBodySize()) {
                 entry.park(new MessageFormatException(
                         "body is too large: size=" + body.size() + " limit=" + settings.maxBodySize()));
@@ -90,6 +91,13 @@ final class MessageReader {
             entry.park(e);
             return entry;
         }
+    }
+
+    /** A message without a delay has its send time as the delivery time, and the sender's clock may be ahead. */
+    private long dueMs(Message message) throws JMSException {
+        return settings.movesDelayed() && message.getJMSDeliveryTime() > message.getJMSTimestamp()
+                ? message.getJMSDeliveryTime()
+                : 0;
     }
 
     private Map<String, Object> properties(Message message, MessageBody body) throws JMSException {

@@ -12,6 +12,7 @@ import java.util.Map;
  * @param correlationId a string, a byte array, or null
  * @param replyTo null for none
  * @param expirationMs 0 for never
+ * @param dueMs 0 for at once
  */
 record PortableMessage(
         MessageBody body,
@@ -21,7 +22,8 @@ record PortableMessage(
         DestinationName replyTo,
         int deliveryMode,
         int priority,
-        long expirationMs) {
+        long expirationMs,
+        long dueMs) {
     /** Sets the body, the properties and the headers that need no session. */
     void writeTo(Message message, Provider provider) throws JMSException {
         body.writeTo(message, provider);

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The client of Apache Artemis. */
-record ArtemisProvider(ForeignClient client) implements Provider {
+record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     static final String PACKAGE = "org.apache.activemq.artemis.";
 
     private static final String MANAGEMENT_QUEUE = "activemq.management";
@@ -25,21 +25,6 @@ record ArtemisProvider(ForeignClient client) implements Provider {
 
     private static final Pattern INTERNAL_QUEUE =
             Pattern.compile("\\$.*|activemq\\..*|\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-
-    @Override
-    public ProviderSettings settings() {
-        return client.settings();
-    }
-
-    @Override
-    public boolean hasXa() {
-        return client.hasXa();
-    }
-
-    @Override
-    public ProviderSession connect(boolean isXa, String clientId) throws JMSException {
-        return client.connect(isXa, clientId);
-    }
 
     @Override
     public byte[] serializedObject(ObjectMessage message) throws JMSException {
@@ -94,6 +79,11 @@ record ArtemisProvider(ForeignClient client) implements Provider {
         } catch (JMSSecurityException e) {
             return 0;
         }
+    }
+
+    @Override
+    public void releaseDelayed(String queue) throws JMSException {
+        manage("queue." + queue, "deliverScheduledMessages", "[\"\"]");
     }
 
     /** @param parameters a JSON array */

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.zip.InflaterInputStream;
 
 /** The client of ActiveMQ Classic. */
-record ClassicProvider(ForeignClient client) implements Provider {
+record ClassicProvider(ForeignClient client) implements ForeignProvider {
     static final String PACKAGE = "org.apache.activemq.";
 
     private static final String QUEUE_ADVISORIES = "ActiveMQ.Advisory.Queue";
@@ -34,21 +34,6 @@ record ClassicProvider(ForeignClient client) implements Provider {
         } catch (JMSException e) {
             throw new IllegalArgumentException("connection factory cannot be configured: " + e.getMessage(), e);
         }
-    }
-
-    @Override
-    public ProviderSettings settings() {
-        return client.settings();
-    }
-
-    @Override
-    public boolean hasXa() {
-        return client.hasXa();
-    }
-
-    @Override
-    public ProviderSession connect(boolean isXa, String clientId) throws JMSException {
-        return client.connect(isXa, clientId);
     }
 
     @Override
@@ -95,6 +80,11 @@ record ClassicProvider(ForeignClient client) implements Provider {
                 message.setStringProperty(change.getKey(), change.getValue());
             }
         }
+    }
+
+    @Override
+    public boolean lacksDeliveryDelay() {
+        return true;
     }
 
     @Override

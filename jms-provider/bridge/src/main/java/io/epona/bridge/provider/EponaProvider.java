@@ -71,6 +71,13 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     }
 
     @Override
+    public void releaseDelayed(String queue) throws JMSException {
+        try (EponaAdmin admin = admin()) {
+            admin.delayed(queue).reschedule("", null, EponaAdmin.NO_LIMIT, count -> {});
+        }
+    }
+
+    @Override
     public Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {
         Map<String, String> properties =

@@ -75,6 +75,17 @@ public interface Provider {
         return 0;
     }
 
+    /** Makes a queue's delayed messages deliverable at once. They keep their {@code JMSDeliveryTime}. */
+    default void releaseDelayed(String queue) throws JMSException {
+        throw new JMSException(
+                "only Epona and Artemis can release delayed messages: run epona bridge until they are due");
+    }
+
+    /** Whether the broker is known to ignore or reject a delivery delay. */
+    default boolean lacksDeliveryDelay() {
+        return false;
+    }
+
     /** Why a destination is known not to drop the messages that repeat a {@code JMS_Epona_DuplicateId}. */
     default Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {

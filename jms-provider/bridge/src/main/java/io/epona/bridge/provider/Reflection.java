@@ -4,18 +4,35 @@ import jakarta.jms.JMSException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Calls the extensions of clients that the bridge is not compiled against. */
 final class Reflection {
+    /** The public methods without parameters, by name. Looking one up for each message would double the cost of reading it. */
+    private static final ClassValue<Map<String, Method>> GETTERS = new ClassValue<>() {
+        @Override
+        protected Map<String, Method> computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .filter(method -> method.getParameterCount() == 0)
+                    .collect(Collectors.toUnmodifiableMap(Method::getName, method -> method, (one, other) -> one));
+        }
+    };
+
     private Reflection() {}
 
     /** Calls the public method of this name that takes these arguments, none of which is null. */
     static Object call(Object target, String name, Object... arguments) throws JMSException {
         Object unwrapped = JavaxAdapter.unwrap(target);
-        Class<?>[] types = Stream.of(arguments).map(Reflection::parameterType).toArray(Class<?>[]::new);
         try {
-            Method method = unwrapped.getClass().getMethod(name, types);
+            Method method =
+                    arguments.length == 0 ? GETTERS.get(unwrapped.getClass()).get(name) : null;
+            if (method == null) {
+                Class<?>[] types =
+                        Stream.of(arguments).map(Reflection::parameterType).toArray(Class<?>[]::new);
+                method = unwrapped.getClass().getMethod(name, types);
+            }
             return method.invoke(unwrapped, arguments);
         } catch (ReflectiveOperationException e) {
             throw failure(e);

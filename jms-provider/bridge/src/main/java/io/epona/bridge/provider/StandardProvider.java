@@ -6,21 +6,7 @@ import jakarta.jms.MessageFormatException;
 import jakarta.jms.ObjectMessage;
 
 /** A client of which only the specification is known. */
-record StandardProvider(ForeignClient client) implements Provider {
-    @Override
-    public ProviderSettings settings() {
-        return client.settings();
-    }
-
-    @Override
-    public boolean hasXa() {
-        return client.hasXa();
-    }
-
-    @Override
-    public ProviderSession connect(boolean isXa, String clientId) throws JMSException {
-        return client.connect(isXa, clientId);
-    }
+record StandardProvider(ForeignClient client) implements ForeignProvider {
 
     @Override
     public byte[] serializedObject(ObjectMessage message) throws JMSException {

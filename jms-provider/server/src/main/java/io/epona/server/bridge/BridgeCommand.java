@@ -51,7 +51,7 @@ public final class BridgeCommand implements Callable<Integer> {
     public Integer call()
             throws CommandFailedException, JMSException, IOException, InterruptedException, ExecutionException {
         options.logging().apply(LogLevel.INFO);
-        FlowSettings settings = options.settings();
+        FlowSettings settings = options.settings(false);
         FlowOptions.checkLogins(settings, true);
         List<Flow> flows = options.flows(settings);
         BridgeMonitor monitor = monitor(flows);

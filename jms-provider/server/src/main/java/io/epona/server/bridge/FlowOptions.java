@@ -147,14 +147,14 @@ final class FlowOptions {
     }
 
     /** Loads both clients, but does not connect. */
-    FlowSettings settings() throws CommandFailedException, IOException {
+    FlowSettings settings(boolean movesDelayed) throws CommandFailedException, IOException {
         try {
             flows.forEach(FlowEnds::parse);
             Provider source =
                     provider("from", fromUrl, fromClassPath, fromJndi, fromFactory, fromUser, fromPasswordFile);
             Provider target = provider("to", toUrl, toClassPath, toJndi, toFactory, toUser, toPasswordFile);
             return new FlowSettings(
-                    source, target, name, guarantee, selector, batchSize, maxBodySize, renamesProperties);
+                    source, target, name, guarantee, selector, batchSize, maxBodySize, renamesProperties, movesDelayed);
         } catch (IllegalArgumentException e) {
             throw usage(e);
         }

@@ -43,6 +43,12 @@ public final class MigrateCommand implements Callable<Integer> {
     private boolean isDryRun;
 
     @Option(
+            names = "--delayed",
+            description =
+                    "Also move the messages that are not due, with their remaining delay. They become deliverable at the source, which must have no consumers.")
+    private boolean movesDelayed;
+
+    @Option(
             names = "--timeout-seconds",
             paramLabel = "SECONDS",
             description = "Fail if a queue makes no progress for so long (default: ${DEFAULT-VALUE}).")
@@ -53,7 +59,7 @@ public final class MigrateCommand implements Callable<Integer> {
         if (timeoutSeconds < 1) {
             throw new CommandFailedException(CliExitCode.USAGE, "--timeout-seconds must be positive", null);
         }
-        FlowSettings settings = options.settings();
+        FlowSettings settings = options.settings(movesDelayed);
         FlowOptions.checkLogins(settings, false);
         List<Flow> flows = options.flows(settings);
         Migration migration;
@@ -73,13 +79,14 @@ public final class MigrateCommand implements Callable<Integer> {
         boolean isComplete = true;
         for (Flow flow : flows) {
             QueueSurvey survey = QueueSurvey.of(settings, flow.ends());
+            long left = movesDelayed ? 0 : survey.hidden();
             table.add(
                     flow.ends().source(),
                     flow.ends().target(),
-                    survey.movable(),
+                    survey.movable() + survey.hidden() - left,
                     survey.unconvertible(),
-                    survey.hidden());
-            isComplete &= survey.total() == survey.movable();
+                    left);
+            isComplete &= survey.unconvertible() + left == 0;
             if (survey.firstParkReason() != null) {
                 command.commandLine()
                         .getErr()
