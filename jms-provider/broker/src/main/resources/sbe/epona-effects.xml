@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="14" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="15" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -387,6 +387,39 @@
             <field name="last" id="2" type="int64" />
             <field name="position" id="3" type="int64" />
             <field name="bytes" id="4" type="int32" />
+        </group>
+    </sbe:message>
+    <!-- A chunk of an external body. All chunks but the last have chunkLength bytes. Repeated when compaction copies it. -->
+    <sbe:message name="BodyChunkAdded" id="80" sinceVersion="15">
+        <field name="body" id="1" type="int64" />
+        <field name="bodyLength" id="2" type="int32" />
+        <field name="chunkLength" id="3" type="int32" />
+        <field name="index" id="4" type="int32" />
+        <field name="damaged" id="5" type="uint8" />
+        <data name="content" id="6" type="data" />
+    </sbe:message>
+    <!-- A message has an external body. In a large transaction, the number is the message's ordinal. -->
+    <sbe:message name="BodyReferenced" id="81" sinceVersion="15">
+        <field name="body" id="1" type="int64" />
+        <field name="transaction" id="2" type="int64" />
+        <field name="number" id="3" type="int64" />
+        <field name="priority" id="4" type="uint8" />
+        <field name="history" id="5" type="uint8" />
+        <field name="kind" id="6" type="Kind" />
+        <data name="name" id="7" type="shortText" />
+    </sbe:message>
+    <!-- No message needs an external body any more. -->
+    <sbe:message name="BodyDeleted" id="82" sinceVersion="15">
+        <field name="body" id="1" type="int64" />
+    </sbe:message>
+    <!-- Checkpoint only: the positions of an external body's chunks, 0 for one that is missing. -->
+    <sbe:message name="BodyIndexed" id="83" sinceVersion="15">
+        <field name="body" id="1" type="int64" />
+        <field name="bodyLength" id="2" type="int32" />
+        <field name="chunkLength" id="3" type="int32" />
+        <field name="damaged" id="4" type="uint8" />
+        <group name="chunks" id="5" dimensionType="groupSizeEncoding">
+            <field name="position" id="1" type="int64" />
         </group>
     </sbe:message>
 </sbe:messageSchema>

@@ -66,6 +66,7 @@
             <choice name="grouped">11</choice>
             <choice name="compressed" sinceVersion="15">12</choice>
             <choice name="omitted" sinceVersion="18">13</choice>
+            <!-- Bit 15 is never set on the wire. The journal uses it for a message with an external body. -->
         </set>
         <set name="ConsumerFlags" encodingType="uint8">
             <choice name="resumed">0</choice>

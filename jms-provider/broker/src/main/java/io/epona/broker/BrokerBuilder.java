@@ -33,11 +33,14 @@ public final class BrokerBuilder {
 
     private static final int MAX_PORT = 65_535;
 
-    /** How many messages of the maximum size the heap and the direct memory must each hold; see the manual on sizing. */
-    private static final long MESSAGES_IN_MEMORY = 14;
+    /** How many messages of the maximum size the heap and the direct memory must each hold, for the console and clients in this JVM. */
+    private static final long MESSAGES_IN_MEMORY = 6;
 
-    /** More than that, since some collectors keep a part of {@code -Xmx} to themselves. */
-    private static final long ADVISED_MESSAGES_IN_MEMORY = 16;
+    /** The same for a broker that has no journal to stream them to. */
+    private static final long MESSAGES_WITHOUT_JOURNAL = 14;
+
+    /** Some collectors keep a part of {@code -Xmx} to themselves. */
+    private static final long ADVISED_EXTRA_MESSAGES = 2;
 
     private Path directory;
     private boolean isInMemory;
@@ -170,11 +173,12 @@ public final class BrokerBuilder {
         int size = limits.messageSize();
         long heap = Runtime.getRuntime().maxMemory();
         long direct = budgets().directMemory();
-        if (size > Protocol.MAX_MESSAGE_LENGTH && Math.min(heap, direct) < MESSAGES_IN_MEMORY * size) {
-            long advisedMib = ADVISED_MESSAGES_IN_MEMORY * size >> 20;
+        long count = isInMemory ? MESSAGES_WITHOUT_JOURNAL : MESSAGES_IN_MEMORY;
+        if (size > Protocol.MAX_MESSAGE_LENGTH && Math.min(heap, direct) < count * size) {
+            long advisedMib = (count + ADVISED_EXTRA_MESSAGES) * size >> 20;
             throw invalid("too little memory for limits.messageSize, lower it or start the JVM with -Xmx" + advisedMib
                     + "m and no lower -XX:MaxDirectMemorySize: messageSize=" + size + " heap=" + heap + " directMemory="
-                    + direct + " requiredEach=" + MESSAGES_IN_MEMORY * size);
+                    + direct + " requiredEach=" + count * size);
         }
     }
 

@@ -25,6 +25,7 @@ import io.epona.journal.VolatileJournal;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
@@ -176,7 +177,8 @@ public final class EponaBroker implements AutoCloseable {
                 CoreSettings.REJECTION_LIMIT,
                 pageFile == null
                         ? QueueMemorySettings.UNPAGED
-                        : QueueMemorySettings.of(brokerBuilder.queueCache(), budgets.heap(), pageFile));
+                        : QueueMemorySettings.of(brokerBuilder.queueCache(), budgets.heap(), pageFile),
+                Protocol.MAX_FRAME_LENGTH);
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */

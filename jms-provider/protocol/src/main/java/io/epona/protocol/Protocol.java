@@ -71,6 +71,8 @@ public final class Protocol {
     public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
     /** The highest value of a broker's message limit. */
     public static final int HIGHEST_MESSAGE_LIMIT = 128 * 1024 * 1024;
+    /** The most that headers and properties may take in a message above {@link #MAX_MESSAGE_LENGTH}. */
+    public static final int MAX_HEADERS_LENGTH = 1024 * 1024;
 
     /** How much longer than the one that was sent a dead letter, a replayed or a quarantined message can be. */
     public static final int MAX_MESSAGE_GROWTH = 32 * 1024;

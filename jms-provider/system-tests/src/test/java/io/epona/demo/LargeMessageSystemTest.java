@@ -39,8 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Depona.messageSize=n} sets the limit. The test's own heap must be 16 times that.
  */
 class LargeMessageSystemTest {
-    /** By default just beyond the longest record of journal format 3. */
-    private static final int LIMIT = Integer.getInteger("epona.messageSize", 33 * 1024 * 1024);
+
+    private static final int LIMIT = Integer.getInteger("epona.messageSize", 20 * 1024 * 1024);
+
+    /** The least with which the limit is accepted, but not below what the default limit needs. */
+    private static final long HEAP = Math.max(6L * LIMIT, 256L * 1024 * 1024);
 
     private static final int CLIENTS = 2;
     private static final int POLL_INTERVAL_MS = 100;
@@ -52,7 +55,7 @@ class LargeMessageSystemTest {
 
     private static List<String> flags() {
         List<String> flags = new ArrayList<>(QuickJvm.options());
-        flags.addAll(List.of("-XX:+UseG1GC", "-Xmx" + 14L * LIMIT, "-XX:+ExitOnOutOfMemoryError"));
+        flags.addAll(List.of("-XX:+UseG1GC", "-Xmx" + HEAP, "-XX:+ExitOnOutOfMemoryError"));
         return flags;
     }
 

@@ -20,6 +20,7 @@ import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
+import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
@@ -37,6 +38,7 @@ import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.history.catchup.HistoryMessageInserter;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.retention.DestinationRetention;
 import io.epona.broker.message.collections.DeadlineHeap;
@@ -150,7 +152,7 @@ public final class BrokerCore {
         this.journal = opener.open(recovery);
         finishRecovery(recovery);
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
-        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.corruption());
+        QueuedMessageReader reader = state.newReader(journal);
         ProducerThrottle throttle = new ProducerThrottle(loop, journal, state.memory(), settings, clock);
         MessageRemover removal = new MessageRemover(state.effects(), state.references(), state.memory());
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
@@ -222,7 +224,7 @@ public final class BrokerCore {
                 loop,
                 state.destinations(),
                 state.numbers(),
-                state.references(),
+                new HistoryMessageInserter(state.effects(), state.references(), state.bodies(), state.numbers()),
                 state.history(),
                 state.effects(),
                 state.duplicateDetector(),
@@ -253,7 +255,8 @@ public final class BrokerCore {
                 clock);
         JournalRetention journalRetention = new JournalRetention(journal, policies, clock);
         journalRetention.keepFor(indexedJournal.pins()::oldest, state, retention);
-        JournalCompactor compactor = new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime);
+        JournalCompactor compactor =
+                new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime, clock);
         return new JournalMaintenance(settings, loop, indexedJournal, retention, compactor, checkpoints, gracePeriod);
     }
 
@@ -422,7 +425,8 @@ public final class BrokerCore {
                 deliveries.statistics(),
                 flow.throttle().heap(),
                 connections,
-                requests);
+                requests,
+                new LargeSendReceiver(settings, state.bodies(), state.effects().versions(), flow.throttle()));
     }
 
     /** Opens the journal and replays every record to the handler. */

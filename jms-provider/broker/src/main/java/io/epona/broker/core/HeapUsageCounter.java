@@ -15,6 +15,7 @@ record HeapUsageCounter(BrokerState state, ConnectionRegistry connections) imple
         DestinationHeapEstimator.count(state.destinations(), tally);
         connections.count(tally);
         state.large().count(tally);
+        tally.add(state.bodies().heapBytes());
         state.destinations().duplicateIds().count(tally);
         state.branches().count(tally);
         state.schedules().all().forEach(schedule -> tally.add(schedule.heapBytes()));

@@ -29,6 +29,7 @@ import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
@@ -39,6 +40,7 @@ import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.CheckpointEffectSink;
 import io.epona.broker.storage.effect.ChunkSummaryFields;
 import io.epona.broker.storage.effect.ConnectionId;
@@ -74,6 +76,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     private final CronScheduleRegistry schedules;
     private final MessageHistoryMetadata history;
     private final EffectsSchemaVersions versions;
+    private final ExternalBodyStore bodies;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final JournalMessageRecord record = new JournalMessageRecord();
     private final MessagesIndexedDecoder messagesIndexed = new MessagesIndexedDecoder();
@@ -111,8 +114,9 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         numbers = state.numbers();
         schedules = state.schedules();
         history = state.history();
+        bodies = state.bodies();
         versions = state.effects().versions();
-        largeTransactions = new LargeTransactionRecovery(state.large(), router);
+        largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), router);
         branches = new XaBranchRecovery(state.branches(), state.memory(), router, largeTransactions);
     }
 
@@ -147,6 +151,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
             check.requireStart(logStart.position(), unknownQueues.values());
         } else {
             check.requireMessages(destinations.durableQueues());
+            check.requireBodies(bodies);
         }
     }
 
@@ -229,6 +234,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
                 || type == ExpectedJournalStart.TYPE
                 || versions.apply(type, buffer, offset, position)
                 || history.apply(type, buffer, offset, position)
+                || bodies.apply(type, buffer, offset, position)
                 || destinations.shards().apply(type, buffer, offset, position)
                 || destinations.duplicateIds().apply(type, buffer, offset, position)
                 || schedules.apply(type, buffer, offset, position)
@@ -268,13 +274,14 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         long number = record.number();
         int priority = message.priority();
         long group = groups.groupOf(message);
+        int size = ExternalBody.sizeOf(record.buffer(), record.offset(), record.length());
+        bodies.restoreReference(record);
         MessageTargets targets = record.targets();
         for (int i = 0; i < targets.count(); i++) {
             int traits = QueueEntryAttributes.of(targets.count(), false, targets.deliveryCount(i));
             long dueMs = targets.dueMs(i, message.dueMs());
             MessageQueue queue = queue(targets.queue(i));
-            queue.recovery()
-                    .restore(number, position, record.length(), priority, message.expirationMs(), dueMs, traits);
+            queue.recovery().restore(number, position, size, priority, message.expirationMs(), dueMs, traits);
             if (group != MessageGroupKey.NONE) {
                 queue.recovery().restoreGroup(number, priority, group);
             }

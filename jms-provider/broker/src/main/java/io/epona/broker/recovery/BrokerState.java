@@ -3,6 +3,7 @@ package io.epona.broker.recovery;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RelocationOrigins;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -15,6 +16,7 @@ import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
@@ -34,6 +36,7 @@ public record BrokerState(
         JournalEffectWriter effects,
         JournalReferenceCounts references,
         InMemoryMessageStore memory,
+        ExternalBodyStore bodies,
         PendingCorruptionReports corruption,
         RelocationOrigins origins,
         MessageNumberSequence numbers,
@@ -58,7 +61,9 @@ public record BrokerState(
             Consumer<MessageQueue> onWork,
             EpochClock clock) {
         JournalEffectWriter effects = new JournalEffectWriter(settings.durability());
-        InMemoryMessageStore memory = new InMemoryMessageStore(settings.limits().memory());
+        MessageNumberSequence numbers = new MessageNumberSequence(clock, effects, settings.isDurable());
+        ExternalBodyStore bodies = new ExternalBodyStore(effects, numbers::last);
+        InMemoryMessageStore memory = new InMemoryMessageStore(settings.limits().memory(), bodies);
         JournalReferenceCounts references = new JournalReferenceCounts();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
         SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, clock);
@@ -73,16 +78,17 @@ public record BrokerState(
         DuplicateSendDetector duplicateDetector =
                 new DuplicateSendDetector(settings.xa().producerRetentionMs(), settings.rejectionLimit());
         HistoryGaps gaps = new HistoryGaps(duplicateDetector, effects);
-        MessageNumberSequence numbers = new MessageNumberSequence(clock, effects, settings.isDurable());
-        SentMessageRouter router =
-                new SentMessageRouter(destinations, effects, memory, references, gaps, numbers, settings.isDurable());
+
+        SentMessageRouter router = new SentMessageRouter(
+                destinations, effects, memory, bodies, references, gaps, numbers, settings.isDurable());
         MessageHistoryMetadata history =
                 new MessageHistoryMetadata(effects, gaps, router::lastNumber, settings.isDurable());
-        LargeTransactionStore large = new LargeTransactionStore(effects, references, history);
+        LargeTransactionStore large = new LargeTransactionStore(effects, references, bodies, history);
         return new BrokerState(
                 effects,
                 references,
                 memory,
+                bodies,
                 new PendingCorruptionReports(),
                 new RelocationOrigins(),
                 numbers,
@@ -102,7 +108,13 @@ public record BrokerState(
     public void open(Journal journal) {
         effects.open(journal);
         history.open(journal);
+        bodies.open(journal);
         retainAll(journal);
+    }
+
+    /** Creates a reader of the messages in the queues. */
+    public QueuedMessageReader newReader(Journal journal) {
+        return new QueuedMessageReader(journal, memory, bodies, corruption);
     }
 
     /** Counts the references of the recovered messages to the log. */
@@ -120,6 +132,7 @@ public record BrokerState(
                 destinations.records(),
                 destinations.duplicateIds(),
                 duplicateDetector,
+                bodies,
                 large,
                 branches,
                 schedules,

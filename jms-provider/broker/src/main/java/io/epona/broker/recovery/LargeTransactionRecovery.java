@@ -12,6 +12,7 @@ import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.selector.MessageGroupReader;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
@@ -28,6 +29,7 @@ import org.agrona.DirectBuffer;
 /** Restores large transactions from the effects in the journal: open ones, and the messages of committed ones. */
 public final class LargeTransactionRecovery {
     private final LargeTransactionStore large;
+    private final ExternalBodyStore bodies;
     private final SentMessageRouter router;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final JournalMessageRecord added = new JournalMessageRecord();
@@ -39,7 +41,8 @@ public final class LargeTransactionRecovery {
     /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
 
-    public LargeTransactionRecovery(LargeTransactionStore large, SentMessageRouter router) {
+    public LargeTransactionRecovery(LargeTransactionStore large, ExternalBodyStore bodies, SentMessageRouter router) {
+        this.bodies = bodies;
         this.large = large;
         this.router = router;
     }
@@ -74,8 +77,9 @@ public final class LargeTransactionRecovery {
         long place = added.number();
         transaction.resumeAfter(place);
         if (!added.isSpilled()) {
-            int length = added.length();
-            message.wrap(buffer, added.offset(), length);
+            int length = added.stored().size();
+            bodies.restoreReference(added);
+            message.wrap(buffer, added.offset(), added.length());
             int priority = message.priority();
             long dueMs = message.dueMs();
             MessageQueue messages = transaction.part(added.destination()).messages();

@@ -2,6 +2,7 @@ package io.epona.broker.recovery;
 
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
@@ -38,6 +39,14 @@ final class MissingOldSegmentsCheck {
         queues.forEach(queue -> queue.forEachChunk(this::countMissing));
         if (missingCount > 0) {
             throw missing("missingMessages=" + missingCount);
+        }
+    }
+
+    /** Likewise for the bodies that are stored apart from their messages. */
+    void requireBodies(ExternalBodyStore bodies) throws JournalCorruptException {
+        long position = bodies.findLowestPosition();
+        if (position < oldest.basePosition()) {
+            throw missing("missingBodyPosition=" + position);
         }
     }
 

@@ -23,6 +23,7 @@ import io.epona.protocol.Protocol;
  * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
  * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every run
  * @param queueMemory how the entries of queues are stored and paged
+ * @param wholeFrameLimit a message that is sent in a longer frame gets an external body; only tests lower it
  */
 public record CoreSettings(
         Limits limits,
@@ -35,7 +36,8 @@ public record CoreSettings(
         int maxHeartbeatMs,
         long heapBudget,
         int rejectionLimit,
-        QueueMemorySettings queueMemory) {
+        QueueMemorySettings queueMemory,
+        int wholeFrameLimit) {
 
     /** The maximum heartbeat interval, whatever a client requests. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
@@ -74,7 +76,8 @@ public record CoreSettings(
                 MAX_HEARTBEAT_MS,
                 Budgets.UNLIMITED.heap(),
                 REJECTION_LIMIT,
-                QueueMemorySettings.UNPAGED);
+                QueueMemorySettings.UNPAGED,
+                Protocol.MAX_FRAME_LENGTH);
     }
 
     /** Returns a copy that stores the entries of queues in another way. */
@@ -90,7 +93,8 @@ public record CoreSettings(
                 maxHeartbeatMs,
                 heapBudget,
                 rejectionLimit,
-                newQueueMemory);
+                newQueueMemory,
+                wholeFrameLimit);
     }
 
     /**

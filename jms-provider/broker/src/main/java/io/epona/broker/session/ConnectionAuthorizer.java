@@ -185,6 +185,11 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
+    /** Whether {@link #checkSend} would pass. */
+    public boolean maySend(PermissionScope destination) {
+        return !access.users().hasRights() || has(Permission.SEND, destination);
+    }
+
     @Override
     public void checkSend(String name, boolean isQueue) throws RequestRejectedException {
         if (!access.users().hasRights()) {

@@ -176,7 +176,7 @@ public final class QueueBrowseHandler {
                 }
                 responses.frames().browsed(socket, request.request(), request.session(), iterator, message);
                 count++;
-                bytes += message.length();
+                bytes += Math.max(length, message.length());
             }
         }
         responses.frames().browseAnswered(socket, request.request(), request.session(), iterator, last);

@@ -11,6 +11,7 @@ import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.flow.SendCapacityCheck;
 import io.epona.broker.destination.flow.SendMode;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -116,6 +117,12 @@ public final class SendPipeline {
         }
     }
 
+    /** Processes a message whose external body has just been received intact. */
+    public void sendHead(long sequence, boolean isTransacted, StoredMessage head) {
+        validator.checkLength(head.size());
+        sendOrBlock(sequence, SendMode.of(sequence, isTransacted), List.of(head), 0, 1);
+    }
+
     private boolean isForLastTarget(StoredMessage message) {
         return lastDestination != null && message.isIntact() && router.isFor(lastDestination, message);
     }
@@ -155,8 +162,8 @@ public final class SendPipeline {
 
     /** @return false if the message was dropped */
     private boolean validate(long sequence, SendMode mode, StoredMessage message) {
-        if (!validator.checkIntegrity(message)) {
-            rejectCorrupt(sequence, mode, message);
+        if (!message.isIntact()) {
+            rejectCorrupt(sequence, mode == SendMode.TRANSACTED, message.length(), message.checksum());
             return false;
         }
         validator.checkProtocol(message);
@@ -167,8 +174,9 @@ public final class SendPipeline {
     private void sendOrBlock(long sequence, SendMode mode, List<StoredMessage> messages, int from, int to) {
         int length = 0;
         for (int i = from; i < to; i++) {
-            credit.use(messages.get(i).length());
-            length += messages.get(i).length();
+            int size = messages.get(i).size();
+            credit.use(size);
+            length += size;
         }
         if (!blocked.isEmpty() && !capacity.tryChargeBlockedSend()) {
             blocked.rejectAllBlocked();
@@ -206,6 +214,7 @@ public final class SendPipeline {
             }
             SendDestination destination = router.route(first, lastDestination, authorizer);
             lastDestination = destination;
+            requireBody(first);
             List<SendDestination> targets = router.routes().resolve(destination, first, throttle.heap());
             lastTargets = targets;
             DestinationSendGate saturated = targets.size() > 1 ? throttle.admitCopies(mode) : null;
@@ -241,6 +250,16 @@ public final class SendPipeline {
         return null;
     }
 
+    /** A body that was discarded for the message limit or a missing permission does not get this far. */
+    private void requireBody(StoredMessage message) throws RequestRejectedException {
+        ExternalBody body = message.externalBody();
+        if (body != null && body.id() == ExternalBody.DISCARDED) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "no room for the message: length=" + message.size() + " " + throttle.describeSpace());
+        }
+    }
+
     private void admit(SendMode mode, List<SendDestination> targets, StoredMessage first, int count, int length)
             throws RequestRejectedException {
         for (int i = 0; i < targets.size(); i++) {
@@ -252,8 +271,8 @@ public final class SendPipeline {
                 }
                 capacity.admitDuplicateId(mode);
             }
-            // The disk needs room for all copies at once.
-            capacity.admit(mode, target, count, length * targets.size());
+            // The disk needs room for all copies at once. They share an external body, which is there already.
+            capacity.admit(mode, target, count, (count == 1 ? first.length() : length) * targets.size());
         }
     }
 
@@ -333,12 +352,12 @@ public final class SendPipeline {
             }
         }
         if (overrun != null) {
-            backpressure.onAcceptedOverLimit(credit, overrun, message.length());
+            backpressure.onAcceptedOverLimit(credit, overrun, message.size());
         } else {
             backpressure.onAcceptedUnconfirmed(
                     credit,
                     targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets),
-                    message.length());
+                    message.size());
         }
     }
 
@@ -393,21 +412,21 @@ public final class SendPipeline {
      * message. The client keeps no copy of an unconfirmed send: such a message is dropped and the socket stays open, so
      * that the following ones are not lost with it.
      */
-    private void rejectCorrupt(long sequence, SendMode mode, StoredMessage message) {
-
-        if (mode != SendMode.UNCONFIRMED) {
+    public void rejectCorrupt(long sequence, boolean isTransacted, int length, int checksum) {
+        validator.countDamaged();
+        if (SendMode.of(sequence, isTransacted) != SendMode.UNCONFIRMED) {
             // The client counts attempts by this text, so it must not vary with the damage.
             throw new ProtocolViolationException(
                     ErrorCode.DAMAGED_IN_TRANSIT,
                     "sent message failed its checksum: session=" + confirmer.sessionNumber() + " sequence=" + sequence
-                            + " checksum=" + Integer.toHexString(message.checksum()));
+                            + " checksum=" + Integer.toHexString(checksum));
         }
-        credit.use(message.length());
-        credit.replenish(message.length());
+        credit.use(length);
+        credit.replenish(length);
         LOGGER.warn(
                 "non-persistent message failed its checksum and was dropped: client={} length={}",
                 sender.name(),
-                message.length());
+                length);
     }
 
     /** A send that waits until its destination accepts messages. The message is kept in a memory slot meanwhile. */
@@ -425,7 +444,7 @@ public final class SendPipeline {
         @Override
         public DestinationSendGate attempt() {
             StoredMessage message = memory.message(slot, new NioBuffer());
-            DestinationSendGate gate = trySend(sequence, mode, List.of(message), 0, 1, message.length());
+            DestinationSendGate gate = trySend(sequence, mode, List.of(message), 0, 1, message.size());
             if (gate == null) {
                 drop();
             }
@@ -434,7 +453,7 @@ public final class SendPipeline {
 
         @Override
         public void reject(DestinationSendGate gate, long waitedMs) {
-            confirmer.rejectTimedOut(sequence, memory.length(slot), gate, waitedMs);
+            confirmer.rejectTimedOut(sequence, memory.size(slot), gate, waitedMs);
             drop();
         }
 

@@ -27,23 +27,29 @@ final class SentMessageValidator {
 
     /** Whether a message passes both {@link #checkProtocol} and {@link #checkLimit}. */
     boolean accepts(StoredMessage message) {
-        return hasValidCompression(message) && isWithinLimit(message);
+        return message.externalBody() == null && hasValidCompression(message) && isWithinLimit(message);
     }
 
-    /** Whether a message matches its checksum. Counts those that do not. */
-    boolean checkIntegrity(StoredMessage message) {
-        boolean isIntact = message.isIntact();
-        if (!isIntact) {
-            statistics.onDamagedInTransit();
+    /** Counts a message that does not match its checksum. */
+    void countDamaged() {
+        statistics.onDamagedInTransit();
+    }
+
+    /** Ends the connection for a length that no client of any version sends. */
+    void checkLength(int length) {
+        if (length > Math.max(limit, Protocol.MAX_MESSAGE_LENGTH)) {
+            throw new ProtocolViolationException(
+                    ErrorCode.FRAME_TOO_LONG, "message too long: length=" + length + " limit=" + limit);
         }
-        return isIntact;
     }
 
     /** Ends the connection for a message that no client of any version sends. */
     void checkProtocol(StoredMessage message) {
-        if (message.length() > Math.max(limit, Protocol.MAX_MESSAGE_LENGTH)) {
+        checkLength(message.length());
+        if (message.externalBody() != null) {
+            // It could name the body of another message.
             throw new ProtocolViolationException(
-                    ErrorCode.FRAME_TOO_LONG, "message too long: length=" + message.length() + " limit=" + limit);
+                    ErrorCode.MALFORMED_FRAME, "message has a reserved flag: length=" + message.length());
         } else if (!hasValidCompression(message)) {
             throw new ProtocolViolationException(
                     ErrorCode.MALFORMED_FRAME,
@@ -76,7 +82,7 @@ final class SentMessageValidator {
     }
 
     private int activeLimit() {
-        return versions.allows(EffectsSchemaVersions.LONG_MESSAGES)
+        return versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
                 ? limit
                 : Math.min(limit, Protocol.MAX_MESSAGE_LENGTH);
     }
@@ -88,7 +94,9 @@ final class SentMessageValidator {
     }
 
     private static int plainLength(StoredMessage message) {
-        return MessageCompression.plainLength(message.buffer(), message.offset(), message.length());
+        return message.externalBody() != null
+                ? message.size()
+                : MessageCompression.plainLength(message.buffer(), message.offset(), message.length());
     }
 
     private static boolean isOmitted(StoredMessage message) {

@@ -203,7 +203,7 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void restart(RestartKind how, Set<Integer> lostClients) {
         settle();
-        coverage.addBatchRecordsOf(broker.journal());
+        coverage.addRecordsOf(broker.journal());
         boolean mayBackUp = !broker.isDiskFull() && broker.journal().logLength() <= MAX_BACKUP_LENGTH;
         if (how == RestartKind.RESTORE && mayBackUp) {
             backups.backUpAndRestore(admin().wire);

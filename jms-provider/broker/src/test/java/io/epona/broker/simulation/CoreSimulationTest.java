@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.effects.BodyDeletedDecoder;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
@@ -84,6 +85,7 @@ class CoreSimulationTest {
             assertEquals(EnumSet.complementOf(EnumSet.of(BranchVerb.NULL_VAL)), coverage.verbs);
             assertNotEquals(0, coverage.compressedCount, "no compressed message was delivered");
             assertEquals(Set.of(false, true), coverage.batchRecords, "batches must be both added and relocated");
+            assertTrue(coverage.recordTypes.contains(BodyDeletedDecoder.TEMPLATE_ID), "no external body was deleted");
             assertTrue(coverage.isCompactedWhileServing, "no sparse chunk was compacted");
             assertTrue(coverage.isCompactedInRecovery, "no sparse chunk was compacted during recovery");
             assertTrue(coverage.isPagedOutAfterRecovery, "no recovery left a chunk on disk");

@@ -18,6 +18,8 @@ import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.scram.ScramKeys;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
@@ -25,8 +27,10 @@ import io.epona.testing.model.DestinationTopologyModel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -40,12 +44,19 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
     static final int GRACE_MS = 2_000;
 
     static final String USER = "operator";
-    static final String PASSWORD = "secret";
+    private static final char[] PASSWORD = "secret".toCharArray();
+    private static final ScramVerifier VERIFIER = ScramVerifier.of(PASSWORD, ScramVerifier.MIN_ITERATIONS);
+    /** The client's side of the verifier, by iteration count. It is slow to derive. */
+    private static final Map<Integer, ScramKeys> KEYS = new ConcurrentHashMap<>();
 
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
-    private static final List<User> USERS = List.of(
-            new User(USER, ScramVerifier.of(PASSWORD.toCharArray(), ScramVerifier.MIN_ITERATIONS), Set.of(User.ADMIN)));
+    private static final List<User> USERS = List.of(new User(USER, VERIFIER, Set.of(User.ADMIN)));
+
+    /** The keys of the only user. */
+    static ScramKeys keys(byte[] salt, int iterations) {
+        return KEYS.computeIfAbsent(iterations, count -> ScramKeys.derive(PASSWORD, salt, count));
+    }
 
     static SimulatedSettings draw(BrokerSetup setup, EpochClock clock) {
         SplittableRandom random = new SplittableRandom(setup.seed()).split();
@@ -83,7 +94,9 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 // Ample, so that nothing is rejected, but everything is accounted for.
                 1024L * MIB,
                 CoreSettings.REJECTION_LIMIT,
-                queueMemory(chunkCapacity, random));
+                queueMemory(chunkCapacity, random),
+                // Half of the runs give ordinary messages an external body.
+                oneOf(random, 600, 20_000, Protocol.MAX_FRAME_LENGTH, Protocol.MAX_FRAME_LENGTH));
         return new SimulatedSettings(core, journal, diskLatencyNs, pipelineOneIn);
     }
 

@@ -5,7 +5,6 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.scram.ScramClient;
 import io.epona.protocol.scram.ScramException;
-import io.epona.protocol.scram.ScramKeys;
 import io.epona.protocol.wire.AuthenticateEncoder;
 import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
@@ -47,7 +46,7 @@ final class WireConnection {
     private long lastRequest;
     private long brokerRun;
     private String disconnection;
-    private ScramKeys keys;
+
     private boolean isCompressionAccepted;
 
     /** A client's support for compression. */
@@ -167,7 +166,7 @@ final class WireConnection {
                     new ChallengeDecoder()
                             .wrapAndApplyHeader(challenge.buffer(), 0, challenge.header())
                             .serverFirst(),
-                    this::keys);
+                    SimulatedSettings::keys);
             write(new ProofEncoder()
                     .wrapAndApplyHeader(buffer, 0, HEADER)
                     .clientFinal(proof)
@@ -176,13 +175,6 @@ final class WireConnection {
             throw new AssertionError("challenge is malformed", e);
         }
         nextOfHandshake();
-    }
-
-    private ScramKeys keys(byte[] salt, int iterations) {
-        if (keys == null) {
-            keys = ScramKeys.derive(SimulatedSettings.PASSWORD.toCharArray(), salt, iterations);
-        }
-        return keys;
     }
 
     private Frame nextOfHandshake() {

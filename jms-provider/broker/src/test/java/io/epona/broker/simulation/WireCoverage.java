@@ -1,5 +1,6 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.effects.BodyDeletedDecoder;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
@@ -30,15 +31,20 @@ final class WireCoverage {
 
     boolean isPagedIn;
 
+    /** The types of the records that were seen in a journal. */
+    final Set<Integer> recordTypes = new TreeSet<>();
+
     final Set<String> properties = new TreeSet<>();
     final Set<BranchVerb> verbs = EnumSet.noneOf(BranchVerb.class);
 
-    /** Scans a log, until both kinds of batch record have been seen. */
-    void addBatchRecordsOf(Journal journal) {
+    /** Scans a log, until both kinds of batch record and the deletion of an external body have been seen. */
+    void addRecordsOf(Journal journal) {
         JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.appendPosition());
         JournalRecordView record = new JournalRecordView();
         JournalMessageRecord messages = new JournalMessageRecord();
-        while (batchRecords.size() < 2 && cursor.next(record)) {
+        while ((batchRecords.size() < 2 || !recordTypes.contains(BodyDeletedDecoder.TEMPLATE_ID))
+                && cursor.next(record)) {
+            recordTypes.add(record.type());
             if (messages.wrap(record) && messages.hasNext()) {
                 batchRecords.add(messages.isRelocated());
             }

@@ -47,7 +47,14 @@ public final class JmsMessageEncoder {
         out.putShortText("JMSType", message.getJMSType());
         out.putShortText("JMSReplyTo", nameOf(message.getJMSReplyTo()));
         message.properties().encodeTo(out);
+        int headersLength = out.length();
         message.encodeBody(out);
+        if (out.length() > Protocol.MAX_MESSAGE_LENGTH && headersLength > Protocol.MAX_HEADERS_LENGTH) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.MESSAGE_TOO_LONG,
+                    "headers and properties are too long for a message above 16 MiB: length=" + headersLength
+                            + " limit=" + Protocol.MAX_HEADERS_LENGTH);
+        }
         return out.length();
     }
 

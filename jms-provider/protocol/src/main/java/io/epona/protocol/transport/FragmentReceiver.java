@@ -14,6 +14,7 @@ import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
@@ -21,6 +22,8 @@ import org.agrona.DirectBuffer;
  * the {@link FragmentSender}. A bad fragment ends only its own link. Event loop only.
  */
 final class FragmentReceiver {
+    private static final int BUSY_POLL_MS = 1;
+
     private final MultiplexedSocket socket;
     private final Channel channel;
     private final SocketWriter writer;
@@ -34,12 +37,13 @@ final class FragmentReceiver {
 
     private final Map<Key, Assembly> assemblies = new LinkedHashMap<>();
 
-    /** How many fragments each link has received in this read. */
+    /** How many fragments each link has received and not acknowledged. */
     private final Map<MultiplexedTcpLink, Integer> unacknowledged = new LinkedHashMap<>();
 
     private long openLength;
     private long fragmentCount;
     private int waitingCount;
+    private boolean isPollScheduled;
 
     private record Key(MultiplexedTcpLink link, int session) {}
 
@@ -48,17 +52,22 @@ final class FragmentReceiver {
         private final int length;
         private boolean isWaiting;
 
-        /** Null until content arrives. */
+        private int missingLength;
+        /** Null if the frame is reassembled here. */
+        private final FrameStream stream;
+        /** Null until content arrives, and with a stream. */
         private ByteBuf bytes;
 
         Assembly(Key key, int length) {
             this.key = key;
             this.length = length;
+            this.missingLength = length;
+            this.stream = key.link().stream(length);
         }
 
         @Override
         public int length() {
-            return length;
+            return stream == null ? length : FrameStream.MAX_MEMORY;
         }
 
         @Override
@@ -77,10 +86,6 @@ final class FragmentReceiver {
         @Override
         public BudgetedSocket socket() {
             return socket;
-        }
-
-        int missingLength() {
-            return bytes == null ? length : length - bytes.writerIndex();
         }
     }
 
@@ -185,13 +190,36 @@ final class FragmentReceiver {
 
     private void append(Assembly assembly, DirectBuffer content, int offset, int length) {
         MultiplexedTcpLink link = assembly.key.link();
-        if (length > assembly.missingLength()) {
+        if (length > assembly.missingLength) {
             reject(
                     link,
                     ErrorCode.MALFORMED_FRAME,
-                    "fragment exceeds its frame: length=" + length + " missing=" + assembly.missingLength());
+                    "fragment exceeds its frame: length=" + length + " missing=" + assembly.missingLength);
             return;
         }
+        assembly.missingLength -= length;
+        fragmentCount++;
+        unacknowledged.merge(link, 1, Integer::sum);
+        link.onTransferProgress(assembly.key.session());
+        boolean isComplete = assembly.missingLength == 0;
+        if (isComplete) {
+            // The frame may make its receiver end the link.
+            assemblies.remove(assembly.key);
+        }
+        try {
+            if (assembly.stream == null) {
+                reassemble(assembly, content, offset, length);
+            } else if (link.isOpen()) {
+                assembly.stream.write(content, offset, length);
+            }
+        } finally {
+            if (isComplete) {
+                release(assembly);
+            }
+        }
+    }
+
+    private void reassemble(Assembly assembly, DirectBuffer content, int offset, int length) {
         if (assembly.bytes == null) {
             assembly.bytes = channel.alloc().directBuffer(assembly.length, assembly.length);
         }
@@ -199,24 +227,11 @@ final class FragmentReceiver {
         ByteBuffer memory = bytes.internalNioBuffer(bytes.writerIndex(), length);
         content.getBytes(offset, memory, memory.position(), length);
         bytes.writerIndex(bytes.writerIndex() + length);
-        fragmentCount++;
-        unacknowledged.merge(link, 1, Integer::sum);
-        link.onTransferProgress(assembly.key.session());
-        if (assembly.missingLength() == 0) {
-            complete(assembly);
-        }
-    }
-
-    private void complete(Assembly assembly) {
-        // The frame may make its receiver end the link.
-        assemblies.remove(assembly.key);
-        try {
-            ByteBuffer memory = assembly.bytes.internalNioBuffer(0, assembly.length);
+        if (assembly.missingLength == 0) {
+            memory = bytes.internalNioBuffer(0, assembly.length);
             NioBuffer frame = new NioBuffer();
             frame.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), assembly.length);
             socket.dispatch(assembly.key.link(), frame, assembly.length);
-        } finally {
-            release(assembly);
         }
     }
 
@@ -225,6 +240,8 @@ final class FragmentReceiver {
         waitingCount -= assembly.isWaiting ? 1 : 0;
         if (assembly.bytes != null) {
             assembly.bytes.release();
+        } else if (assembly.stream != null) {
+            assembly.stream.close();
         }
         if (budget != null) {
             budget.release(assembly);
@@ -236,12 +253,31 @@ final class FragmentReceiver {
         link.onBadFragment(code, reason);
     }
 
-    /** Acknowledges the fragments of this read. */
+    /** Acknowledges the fragments of this read. Those of a link with a busy stream follow later, which slows its sender. */
     void onReadComplete() {
-        while (!unacknowledged.isEmpty()) {
-            MultiplexedTcpLink link = unacknowledged.keySet().iterator().next();
-            writer.write(link.number(), FragmentFrames.received(channel.alloc(), unacknowledged.remove(link)));
+        if (unacknowledged.isEmpty()) {
+            return;
         }
+        for (MultiplexedTcpLink link : List.copyOf(unacknowledged.keySet())) {
+            Integer count = isBusy(link) ? null : unacknowledged.remove(link);
+            if (count != null) {
+                writer.write(link.number(), FragmentFrames.received(channel.alloc(), count));
+            }
+        }
+        if (!unacknowledged.isEmpty() && !isPollScheduled) {
+            isPollScheduled = true;
+            channel.eventLoop().schedule(this::poll, BUSY_POLL_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void poll() {
+        isPollScheduled = false;
+        onReadComplete();
+    }
+
+    private boolean isBusy(MultiplexedTcpLink link) {
+        return assemblies.values().stream()
+                .anyMatch(each -> each.key.link() == link && each.stream != null && each.stream.isBusy());
     }
 
     /** Drops the unfinished frames of a link. */

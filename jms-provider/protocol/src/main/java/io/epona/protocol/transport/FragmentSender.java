@@ -83,7 +83,7 @@ final class FragmentSender {
             this.outbox = outbox;
             this.session = session;
             this.frame = frame.skipBytes(Protocol.LENGTH_PREFIX);
-            this.length = frame.readableBytes();
+            this.length = StreamedFrame.remaining(frame);
         }
     }
 
@@ -165,7 +165,7 @@ final class FragmentSender {
             return false;
         }
         Transfer own = outbox.transfers.get(session);
-        return own == null || own.frame.readableBytes() + outbox.sequencer.heldLength() >= BUSY_LENGTH;
+        return own == null || StreamedFrame.remaining(own.frame) + outbox.sequencer.heldLength() >= BUSY_LENGTH;
     }
 
     /** Returns false if the session has no frame that waits for a grant. */
@@ -249,14 +249,15 @@ final class FragmentSender {
 
     private void sendFragment(Transfer transfer) {
         Outbox outbox = transfer.outbox;
-        int length = Math.min(window.fragmentLength(), transfer.frame.readableBytes());
+        ByteBuf content = StreamedFrame.take(transfer.frame, window.fragmentLength());
+        int length = content.readableBytes();
         writer.append(
                 outbox.link.number(),
                 FragmentFrames.fragmentHead(channel.alloc(), transfer.session, transfer.length, length),
-                transfer.frame.readRetainedSlice(length));
+                content);
         outbox.unacknowledged.add(new SentFragment(transfer.session, length, LoopClock.nanoTime(channel.eventLoop())));
         window.onSent(length);
-        if (transfer.frame.isReadable()) {
+        if (StreamedFrame.remaining(transfer.frame) > 0) {
             ready.add(transfer);
         } else {
             outbox.transfers.remove(transfer.session);

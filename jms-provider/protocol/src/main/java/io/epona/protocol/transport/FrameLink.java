@@ -30,6 +30,11 @@ public interface FrameLink {
     /** From now on, large frames travel in fragments, which other sessions' frames may overtake. Event loop only. */
     default void enableFragments(FrameSessions sessions) {}
 
+    /** Whether large frames travel in fragments. Event loop only. */
+    default boolean hasFragments() {
+        return false;
+    }
+
     /** Whether a large frame is being sent in fragments, so that frames may not leave in write order. Any thread. */
     default boolean isInterleaving() {
         return false;

@@ -14,6 +14,11 @@ public interface FrameListener {
      */
     void onFrame(DirectBuffer buffer, int offset, int length);
 
+    /** A frame of this length begins to arrive in fragments. Returns null to get it whole, in {@link #onFrame}. */
+    default FrameStream stream(int length) {
+        return null;
+    }
+
     /** The prefetcher that previews the next frames, or null, which is the usual case. */
     default FrameCpuPrefetcher cachePrefetcher() {
         return null;

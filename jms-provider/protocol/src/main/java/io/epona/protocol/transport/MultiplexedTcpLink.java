@@ -62,6 +62,11 @@ final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
         return isFirst;
     }
 
+    /** See {@link FrameListener#stream}. */
+    FrameStream stream(int length) {
+        return isOpen ? listener.stream(length) : null;
+    }
+
     /** See {@link FrameListener#cachePrefetcher}. */
     FrameCpuPrefetcher cachePrefetcher() {
         return listener.cachePrefetcher();
@@ -152,6 +157,11 @@ final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
     @Override
     public void enableFragments(FrameSessions ofFrames) {
         sessions = ofFrames;
+    }
+
+    @Override
+    public boolean hasFragments() {
+        return sessions != null;
     }
 
     @Override

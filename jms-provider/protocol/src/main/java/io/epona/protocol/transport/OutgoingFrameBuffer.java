@@ -123,24 +123,39 @@ public final class OutgoingFrameBuffer {
      * @param number identifies the message
      */
     public void addShared(DirectBuffer head, long number, int checksum, DirectBuffer message, int offset, int size) {
+        addLarge(budget.messages().append(startLarge(head, size), number, checksum, message, offset, size));
+    }
+
+    /**
+     * Adds a large frame whose end is read as it is sent. The link must {@linkplain FrameLink#hasFragments have fragments}.
+     *
+     * @param head the frame up to the tail
+     */
+    public void addStreamed(DirectBuffer head, FrameTail tail) {
+        addLarge(new StreamedFrame(startLarge(head, tail.remaining()), tail));
+    }
+
+    private ByteBuf startLarge(DirectBuffer head, int restLength) {
+        byte[] bytes = new byte[head.capacity()];
+        head.getBytes(0, bytes);
+        int room = SocketWriter.MARK_ROOM;
+        ByteBuf first = allocate(room + Protocol.LENGTH_PREFIX + bytes.length).setIndex(room, room);
+        return first.writeIntLE(bytes.length + restLength).writeBytes(bytes);
+    }
+
+    private void addLarge(ByteBuf frame) {
         frameCount++;
         if (current != null) {
             full.add(current);
             current = null;
         }
-        byte[] bytes = new byte[head.capacity()];
-        head.getBytes(0, bytes);
-        int room = SocketWriter.MARK_ROOM;
-        ByteBuf first = allocate(room + Protocol.LENGTH_PREFIX + bytes.length).setIndex(room, room);
-        first.writeIntLE(bytes.length + size).writeBytes(bytes);
-        ByteBuf frame = budget.messages().append(first, number, checksum, message, offset, size);
-        length += frame.readableBytes();
+        length += StreamedFrame.remaining(frame);
         full.add(frame);
     }
 
     /** Whether a buffer that is written to a link is a large frame, which always has a buffer of its own. */
     static boolean isLargeFrame(ByteBuf frames) {
-        return frames.readableBytes() > Protocol.LENGTH_PREFIX + Protocol.LARGE_FRAME_LENGTH;
+        return StreamedFrame.remaining(frames) > Protocol.LENGTH_PREFIX + Protocol.LARGE_FRAME_LENGTH;
     }
 
     /** Identifies the frame that was ended last, for {@link #appendToBatch}. */

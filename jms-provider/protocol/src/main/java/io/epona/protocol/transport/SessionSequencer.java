@@ -42,7 +42,7 @@ final class SessionSequencer {
         if (mustWait(session)) {
             held.add(new Held(session, frames));
             heldBytes += SharedMessageBuffers.ownCapacity(frames);
-            heldLength += frames.readableBytes();
+            heldLength += StreamedFrame.remaining(frames);
             isBarred |= session == FrameSessions.CONNECTION;
         } else if (OutgoingFrameBuffer.isLargeFrame(frames)) {
             busy.add(session);

@@ -103,7 +103,7 @@ final class JournalExport {
             }
             RetainedMessageIndex history = scan.readHistory(groups, retained(source, state));
             try (OfflineMessageReader reader = new OfflineMessageReader(
-                    journal.directory(), journal.inspection().segments())) {
+                    journal.directory(), journal.inspection().segments(), source.bodies())) {
                 ExportedMessageIterator messages =
                         new ExportedMessageIterator(source, history, filter::includes, filter.isMessagesOnly(), nowMs);
                 if (!printMessages(messages, reader)) {

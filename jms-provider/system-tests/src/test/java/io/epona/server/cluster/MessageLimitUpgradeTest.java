@@ -46,7 +46,7 @@ class MessageLimitUpgradeTest {
             throws Exception {
         byte[] body = new byte[LIMIT - 1_000];
         new SplittableRandom(1).nextBytes(body);
-        cluster.advertise(EffectsSchemaVersions.LONG_MESSAGES - 1);
+        cluster.advertise(EffectsSchemaVersions.EXTERNAL_BODIES - 1);
         try (InMemoryNodes nodes = new InMemoryNodes(directory, cluster, this::configure)) {
             nodes.elect(0);
             try (JMSContext context = new EponaConnectionFactory(nodes.uri()).createContext()) {

@@ -226,7 +226,9 @@ record Scenario(
                 // A small heap is meant to reject sends, which a paged backlog would not cause.
                 has(Feature.SMALL_HEAP)
                         ? QueueMemorySettings.UNPAGED
-                        : new QueueMemorySettings(PAGED_CHUNK_CAPACITY, 0, SimulatedScratchFile::new));
+                        : new QueueMemorySettings(PAGED_CHUNK_CAPACITY, 0, SimulatedScratchFile::new),
+                // Large messages are then streamed, which a compressed one never is.
+                has(Feature.COMPRESSION) ? Protocol.MAX_FRAME_LENGTH : oneOf(random, List.of(100 * KIB, MIB)));
     }
 
     private static DestinationLimits limit(DestinationLimits.AtLimit policy) {

@@ -53,6 +53,7 @@ public final class JournalEffectDescriber {
         addLog();
         TransactionRecordDescriber.addTo(table, messages);
         HistoryRecordDescriber.addTo(table, messages);
+        BodyRecordDescriber.addTo(table);
         names.putAll(table.names());
     }
 

@@ -1,17 +1,23 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.effects.HistoryArchivedDecoder;
+import io.epona.broker.message.ExternalBody;
+import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.body.StoredBody;
+import io.epona.broker.storage.effect.BodyRecordEncoder;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.segment.JournalRecordFormat;
+import io.epona.protocol.MessageChecksum;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +31,11 @@ import java.util.TreeMap;
 public final class OfflineMessageReader implements Closeable {
     private static final int OPEN_LIMIT = 32;
     private static final int BODY = JournalRecordFormat.HEADER_LENGTH;
+    private static final int CHUNK_CONTENT = BODY + BodyRecordEncoder.CONTENT_OFFSET;
     private static final long RUN_CACHE_LENGTH = 16 * 1024 * 1024;
 
     private final Path directory;
+    private final ExternalBodyStore bodies;
     private final TreeMap<Long, JournalSegment> segments = new TreeMap<>();
     private final Map<Long, RawJournalSegmentReader> open = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
     private final NioBuffer buffer = new NioBuffer();
@@ -37,8 +45,12 @@ public final class OfflineMessageReader implements Closeable {
 
     private long cachedLength;
 
-    /** @param segments the journal's segments, as an inspection found them */
-    public OfflineMessageReader(Path directory, List<JournalSegment> segments) {
+    /**
+     * @param segments the journal's segments, as an inspection found them
+     * @param bodies as recovered from those segments
+     */
+    public OfflineMessageReader(Path directory, List<JournalSegment> segments, ExternalBodyStore bodies) {
+        this.bodies = bodies;
         this.directory = directory;
         segments.forEach(segment -> this.segments.put(segment.basePosition(), segment));
     }
@@ -74,7 +86,7 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     /** Returns an unharmed message of a damaged batch record, otherwise null. */
-    private Map<String, Object> salvage(ByteBuffer record, long number) {
+    private Map<String, Object> salvage(ByteBuffer record, long number) throws IOException {
         if (record == null) {
             return null;
         }
@@ -105,8 +117,44 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     /** Decodes a message that is in memory, with the same result as {@link #message}. */
-    public Map<String, Object> decode(StoredMessage message) {
-        return message.isIntact() ? MessageExportDecoder.read(message.decode()) : Map.of();
+    public Map<String, Object> decode(StoredMessage message) throws IOException {
+        if (!message.isIntact()) {
+            return Map.of();
+        }
+        ExternalBody body = message.externalBody();
+        try {
+            return body == null ? MessageExportDecoder.read(message.decode()) : decodeWithBody(message, body);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    private Map<String, Object> decodeWithBody(StoredMessage head, ExternalBody reference) throws IOException {
+        byte[] prefix = reference.prefix(head.buffer(), head.offset(), head.length());
+        byte[] whole = Arrays.copyOf(prefix, prefix.length + reference.length());
+        StoredBody body = bodies.find(reference.id());
+        for (int index = 0; body != null && index < body.chunkCount(); index++) {
+            long position = body.position(index);
+            Map.Entry<Long, JournalSegment> segment =
+                    position == StoredBody.MISSING ? null : segments.floorEntry(position);
+            ByteBuffer record = segment == null ? null : readChunk(segment.getValue(), position);
+            if (record == null && segment != null) {
+                // The scan found it intact, so a running broker has recycled the file.
+                return null;
+            }
+            if (record != null) {
+                record.get(CHUNK_CONTENT, whole, prefix.length + body.offset(index), body.length(index));
+            }
+        }
+        StoredMessage message = StoredMessage.of(whole);
+        return MessageChecksum.matches(reference.checksumWith(prefix), message.buffer(), 0, whole.length)
+                ? MessageExportDecoder.read(message.decode())
+                : Map.of();
+    }
+
+    private ByteBuffer readChunk(JournalSegment segment, long position) throws IOException {
+        RawJournalSegmentReader file = file(segment);
+        return file.record(file.header().journalId(), position);
     }
 
     private RawJournalSegmentReader file(JournalSegment segment) throws IOException {

@@ -2,6 +2,7 @@ package io.epona.tools.inspect;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.compression.CompressedBody;
 import io.epona.protocol.text.Utf8;
@@ -36,14 +37,17 @@ final class StoredMessageDescriber {
         putIf(message.has(MessagePart.REPLY_TO), fields, "replyTo", message.text(MessagePart.REPLY_TO));
         fields.put("propertiesLength", (long) message.length(MessagePart.PROPERTIES));
         fields.put("bodyKind", BodyKind.get((short) message.bodyKind()).name());
-        int storedLength = message.length(MessagePart.BODY);
+        ExternalBody external = stored.externalBody();
+        int storedLength = external == null ? message.length(MessagePart.BODY) : external.length();
         int plainLength = message.isCompressed()
                 ? CompressedBody.declaredLength(message.buffer(), message.offset(MessagePart.BODY), storedLength)
                 : storedLength;
         fields.put("bodyLength", (long) plainLength);
         putIf(message.isCompressed(), fields, "compressedLength", (long) storedLength);
-        fields.put("length", (long) stored.length());
-        if (withBodies && message.has(MessagePart.BODY)) {
+        fields.put("length", (long) stored.size());
+        if (external != null) {
+            fields.put("externalBody", external.id());
+        } else if (withBodies && message.has(MessagePart.BODY)) {
             byte[] body = message.plainBody();
             if (body == null) {
                 fields.put("malformedBody", text(message.bytes(MessagePart.BODY), false));

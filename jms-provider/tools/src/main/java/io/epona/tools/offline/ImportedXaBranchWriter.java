@@ -62,9 +62,10 @@ final class ImportedXaBranchWriter {
         lockedNumbers.replace(sourceNumber, number);
     }
 
-    void addSent(ImportedMessage message) throws InvalidImportException {
+    /** @param stored the message as it is journaled */
+    void addSent(ImportedMessage message, StoredMessage stored) throws InvalidImportException {
         Sends branch = sends.computeIfAbsent(message.branch().xid(), xid -> new Sends());
-        StoredMessage stored = new StoredMessage(message.headers().buffer(), 0, message.encoded().length);
+
         if (!message.branch().isLarge()) {
             branch.inMemory.add(stored);
             return;
@@ -74,9 +75,10 @@ final class ImportedXaBranchWriter {
         }
         boolean isTemporary = message.destination().isTemporary();
         int destination = isTemporary ? 0 : definitions.destinationNumber(message.destination());
+        state.bodies().addReference(stored, branch.transaction, ++branch.lastOrdinal, !isTemporary);
         largeRecords.added(
                 new LargeTransactionRecordEncoder.PendingFields(
-                        branch.transaction, ++branch.lastOrdinal, destination, isTemporary),
+                        branch.transaction, branch.lastOrdinal, destination, isTemporary),
                 stored);
     }
 

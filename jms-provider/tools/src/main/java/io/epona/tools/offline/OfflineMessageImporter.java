@@ -1,8 +1,10 @@
 package io.epona.tools.offline;
 
+import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.body.ExternalBodyWriter;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -27,6 +29,7 @@ import io.epona.tools.transfer.InvalidImportException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -83,6 +86,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
                 && state.destinations().lastNumber() == 0
                 && state.destinations().shards().map() == null;
         effects.open(writer.journal());
+        state.bodies().open(writer.journal());
     }
 
     /**
@@ -160,14 +164,14 @@ public final class OfflineMessageImporter implements AutoCloseable {
      * @throws JournalFailedException if the journal has failed
      */
     public boolean add(ImportedMessage message) throws InvalidImportException, IOException {
-        if (message.encoded().length > Protocol.MAX_MESSAGE_LENGTH + Protocol.MAX_MESSAGE_GROWTH) {
-            effects.versions().activate(EffectsSchemaVersions.LONG_MESSAGES, effects);
+        if (message.needsExternalBody()) {
+            effects.versions().activate(EffectsSchemaVersions.EXTERNAL_BODIES, effects);
         } else if (message.headers().isCompressed()) {
             effects.versions().activate(EffectsSchemaVersions.COMPRESSION, effects);
         }
         if (message.branch() != null) {
             state.numbers().advanceTo(nowMs);
-            branches.addSent(message);
+            branches.addSent(message, storeBody(message));
         } else if (message.targets().isEmpty() && !message.history().isConsumed()) {
             return false;
         } else {
@@ -180,19 +184,40 @@ public final class OfflineMessageImporter implements AutoCloseable {
         return true;
     }
 
-    private void append(ImportedMessage message) throws InvalidImportException {
+    /** Returns the message itself or, if it is long, stores its body and returns its head. */
+    private StoredMessage storeBody(ImportedMessage message) throws IOException {
+        if (!message.needsExternalBody()) {
+            return StoredMessage.of(message.encoded());
+        }
+        EncodedMessage whole = message.headers();
+        int bodyAt = whole.offset(EncodedMessage.MessagePart.BODY);
+        int end = message.encoded().length;
+        try (ExternalBodyWriter body = state.bodies().begin(end - bodyAt)) {
+            for (int at = bodyAt; at < end; at += Protocol.LARGE_FRAME_LENGTH) {
+                body.write(whole.buffer(), at, Math.min(Protocol.LARGE_FRAME_LENGTH, end - at));
+                if (writer.isSyncDue()) {
+                    sync();
+                }
+            }
+            return StoredMessage.of(body.reference().head(Arrays.copyOf(message.encoded(), bodyAt)));
+        }
+    }
+
+    private void append(ImportedMessage message) throws InvalidImportException, IOException {
         queues.clear();
         for (ImportedMessage.Target target : message.targets()) {
             queues.addInt(definitions.queueNumber(message.destination(), target.subscription()));
         }
-        StoredMessage stored = new StoredMessage(message.headers().buffer(), 0, message.encoded().length);
+        StoredMessage stored = storeBody(message);
         long sourceNumber = message.history().number();
         if (message.isCopyOf(previous) && queues.stream().noneMatch(previousQueues::contains)) {
+            state.bodies().addReference(stored, 0, previousNumber, false);
             appendCopy(message, stored);
         } else {
             previous = message;
             previousNumber = nextNumber(sourceNumber);
             previousQueues.clear();
+            state.bodies().addReference(stored, 0, previousNumber, true);
             appendOriginal(message, stored);
         }
         previousQueues.addAll(queues);

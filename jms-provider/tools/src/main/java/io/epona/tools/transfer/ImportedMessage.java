@@ -77,6 +77,11 @@ public record ImportedMessage(
         return headers.isCompressed() && length > Protocol.MAX_MESSAGE_LENGTH ? Integer.MAX_VALUE : length;
     }
 
+    /** Whether it is too long to be stored in one record. */
+    public boolean needsExternalBody() {
+        return encoded.length > Protocol.MAX_MESSAGE_LENGTH + Protocol.MAX_MESSAGE_GROWTH;
+    }
+
     /** A view of the encoded message. */
     public EncodedMessage headers() {
         NioBuffer buffer = new NioBuffer();

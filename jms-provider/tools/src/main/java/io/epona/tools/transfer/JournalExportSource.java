@@ -8,6 +8,7 @@ import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalRecordView;
@@ -100,6 +101,11 @@ public final class JournalExportSource {
                 .sorted(Comparator.comparingLong(XaBranch::number))
                 .map(PreparedBranchExport::new)
                 .toList();
+    }
+
+    /** The bodies that are stored apart from their messages. */
+    public ExternalBodyStore bodies() {
+        return state.bodies();
     }
 
     BrokerState state() {

@@ -1,6 +1,8 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
@@ -52,9 +54,10 @@ public final class MessageImportEncoder {
                 fields.has("branch") ? new ImportedMessage.SendingBranch(fields.xid("branch"), isLarge) : null;
         List<ImportedMessage.Target> targets = targets(fields, destination);
         byte[] encoded = encode(fields, destination);
-        if (branch != null && !isLarge && encoded.length > Protocol.MAX_MESSAGE_LENGTH + Protocol.MAX_MESSAGE_GROWTH) {
+        if (encoded.length - StoredMessage.of(encoded).decode().length(EncodedMessage.MessagePart.BODY)
+                > Protocol.MAX_MESSAGE_LENGTH + Protocol.MAX_MESSAGE_GROWTH) {
             throw new InvalidImportException(
-                    "a branch's message of this length must have the field large: length=" + encoded.length);
+                    "headers and properties are too long: limit=" + Protocol.MAX_MESSAGE_LENGTH);
         }
         unknown.addAll(fields.unknown());
         boolean isQueued = branch == null && !history.isConsumed();

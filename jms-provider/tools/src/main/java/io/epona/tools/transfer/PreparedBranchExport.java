@@ -1,11 +1,14 @@
 package io.epona.tools.transfer;
 
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransactionIterator;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.tools.inspect.OfflineMessageReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -28,7 +31,18 @@ public final class PreparedBranchExport {
      * @return false if one is no longer at its position
      */
     public boolean forEachSent(OfflineMessageReader reader, Consumer<Map<String, Object>> messages) throws IOException {
-        branch.work().forEachSent((message, send) -> messages.accept(entry(reader.decode(message), false)));
+        List<StoredMessage> inMemory = new ArrayList<>();
+        branch.work().forEachSent((message, send) -> {
+            StoredMessage copy = StoredMessage.of(message.bytes());
+            inMemory.add(new StoredMessage(copy.buffer(), 0, copy.length(), message.checksum()));
+        });
+        for (StoredMessage sent : inMemory) {
+            Map<String, Object> message = reader.decode(sent);
+            if (message == null) {
+                return false;
+            }
+            messages.accept(entry(message, false));
+        }
         for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
             LargeTransactionIterator iterator =
                     new LargeTransactionIterator(spilled.transaction().parts());

@@ -2,6 +2,7 @@ package io.epona.tools.transfer;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.recovery.BrokerState;
@@ -74,7 +75,9 @@ public final class RetainedMessageIndex {
 
     private void addOriginal(long position) {
         DestinationUri destination = DestinationUri.of(record.stored().decode());
-        if (!destinations.contains(destination)) {
+        ExternalBody body = record.stored().externalBody();
+        if (!destinations.contains(destination)
+                || body != null && state.bodies().find(body.id()) == null) {
             return;
         } else if (record.transaction() == 0) {
             add(record.number(), destination, position);

@@ -21,6 +21,7 @@ import io.epona.protocol.Durability;
 import io.epona.tools.inspect.JournalContentSummary;
 import io.epona.tools.inspect.JournalEffectDescriber;
 import io.epona.tools.inspect.JournalEffectDescription;
+import io.epona.tools.inspect.OfflineBrokerState;
 import io.epona.tools.inspect.OfflineMessageReader;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
@@ -148,7 +149,8 @@ class OfflineMessageImporterTest {
         JournalContentSummary content = content();
         List<JournalSegment> segments = ReadOnlyJournalInspector.open(directory).segments();
 
-        try (OfflineMessageReader fetch = new OfflineMessageReader(directory, segments)) {
+        try (OfflineMessageReader fetch = new OfflineMessageReader(
+                directory, segments, OfflineBrokerState.empty().bodies())) {
             assertEquals(
                     "text", fetch.message(0, content.positionOf(NOW_US + 1)).get("body"));
             assertEquals(
@@ -156,7 +158,8 @@ class OfflineMessageImporterTest {
                     fetch.message(0, content.positionOf(NOW_US + 2)).get("destination"));
         }
         Files.delete(directory.resolve(segments.get(0).file()));
-        try (OfflineMessageReader fetch = new OfflineMessageReader(directory, segments)) {
+        try (OfflineMessageReader fetch = new OfflineMessageReader(
+                directory, segments, OfflineBrokerState.empty().bodies())) {
             assertNull(fetch.message(0, content.positionOf(NOW_US + 1)));
         }
     }

@@ -151,7 +151,7 @@ final class MessageHistoryReport implements Report {
                     destination.toString(),
                     ages.arrivalMs(search.storedMessageSearch().found()),
                     state,
-                    (long) message.length(),
+                    (long) message.size(),
                     (long) encoded.priority(),
                     encoded.timestampMs(),
                     encoded.text(MessagePart.TYPE),

@@ -26,6 +26,7 @@ import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
+import io.epona.protocol.transport.FrameStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -145,6 +146,43 @@ public final class ClientSocketHandler {
         }
     }
 
+    /** Returns the receiver for a frame of this length, or null if it is to arrive whole, in {@link #onFrame}. */
+    public FrameStream stream(int frameLength) {
+        return connection != null && acceptor.largeSends().isStreamed(frameLength) ? new SendStream(frameLength) : null;
+    }
+
+    /** Applies the rules of {@link #onFrame} to each fragment of a {@link LargeSend}. */
+    private final class SendStream implements FrameStream {
+        private final LargeSend send;
+
+        SendStream(int frameLength) {
+            send = new LargeSend(acceptor.largeSends(), connection, frameLength);
+        }
+
+        @Override
+        public void write(DirectBuffer buffer, int offset, int length) {
+            if (state != State.OPEN || isSuperseded()) {
+                return;
+            }
+            try {
+                send.write(buffer, offset, length);
+            } catch (ProtocolViolationException e) {
+                checkGroups(e);
+                fail(e.code(), e.getMessage());
+            }
+        }
+
+        @Override
+        public boolean isBusy() {
+            return send.isBusy();
+        }
+
+        @Override
+        public void close() {
+            send.close();
+        }
+    }
+
     /** Whether the connection has been closed or has moved to another socket, so that frames from this one are stale. */
     private boolean isSuperseded() {
         return state == State.OPEN && connection.clientSocket() != socket;
@@ -162,6 +200,10 @@ public final class ClientSocketHandler {
             handleHalfOpen(decoder.decode(buffer, offset));
         } else if (decoder.isDisconnect()) {
             disconnect(decoder.disconnectCode(buffer, offset));
+        } else if (acceptor.largeSends().isStreamed(buffer, offset, length)) {
+            FrameStream stream = new SendStream(length);
+            stream.write(buffer, offset, length);
+            stream.close();
         } else {
             acceptor.requests().handle(connection, buffer, offset, length);
         }

@@ -37,6 +37,7 @@ public final class ConnectionAcceptor {
     private final HeapBudget heap;
     private final ConnectionRegistry connections;
     private final ClientRequestDecoder requests;
+    private final LargeSendReceiver largeSends;
     private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
     private final DestinationCpuPrefetcher destinationCpuPrefetcher;
     private final long runId = new SecureRandom().nextLong();
@@ -52,7 +53,8 @@ public final class ConnectionAcceptor {
             DeliveryStatistics statistics,
             HeapBudget heap,
             ConnectionRegistry connections,
-            ClientRequestDecoder requests) {
+            ClientRequestDecoder requests,
+            LargeSendReceiver largeSends) {
         this.settings = settings;
         this.access = access;
         this.loop = loop;
@@ -64,6 +66,7 @@ public final class ConnectionAcceptor {
         this.heap = heap;
         this.connections = connections;
         this.requests = requests;
+        this.largeSends = largeSends;
         this.destinationCpuPrefetcher = new DestinationCpuPrefetcher(sendDestinations);
     }
 
@@ -73,6 +76,10 @@ public final class ConnectionAcceptor {
 
     ClientRequestDecoder requests() {
         return requests;
+    }
+
+    LargeSendReceiver largeSends() {
+        return largeSends;
     }
 
     /**

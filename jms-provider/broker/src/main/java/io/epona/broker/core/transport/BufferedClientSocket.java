@@ -3,10 +3,13 @@ package io.epona.broker.core.transport;
 import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameSessions;
+import io.epona.protocol.transport.FrameStream;
+import io.epona.protocol.transport.FrameTail;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.DeliveryBatchEncoder;
 import java.util.List;
@@ -64,6 +67,16 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
             DirectBuffer head, long messageNumber, int checksum, DirectBuffer message, int offset, int length) {
         frames.addShared(head, messageNumber, checksum, message, offset, length);
         markDirty();
+    }
+
+    @Override
+    public void writeStreamed(DirectBuffer head, FrameTail tail) {
+        if (link.hasFragments() && head.capacity() + tail.remaining() > Protocol.LARGE_FRAME_LENGTH) {
+            frames.addStreamed(head, new GuardedFrameTail(tail, transport));
+            markDirty();
+        } else {
+            ClientSocket.super.writeStreamed(head, tail);
+        }
     }
 
     void markDirty() {
@@ -199,6 +212,12 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         } catch (Throwable e) {
             transport.fail(e);
         }
+    }
+
+    @Override
+    public FrameStream stream(int length) {
+        FrameStream stream = transport.isRunning() ? handler.stream(length) : null;
+        return stream == null ? null : new GuardedFrameStream(stream, transport);
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.body.StoredBody;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -15,6 +18,7 @@ import io.epona.journal.JournalRecordView;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.transport.FrameTail;
 import java.util.Arrays;
 import java.util.Map;
 import org.agrona.DirectBuffer;
@@ -34,6 +38,7 @@ public final class QueuedMessageReader {
 
     private final Journal journal;
     private final InMemoryMessageStore memory;
+    private final ExternalBodyStore bodies;
     private final PendingCorruptionReports corruption;
     private final JournalRecordView record = new JournalRecordView();
     private final JournalMessageRecord stored = new JournalMessageRecord();
@@ -46,7 +51,12 @@ public final class QueuedMessageReader {
     private int checksum;
     private boolean isPersistent;
 
-    public QueuedMessageReader(Journal journal, InMemoryMessageStore memory, PendingCorruptionReports corruption) {
+    public QueuedMessageReader(
+            Journal journal,
+            InMemoryMessageStore memory,
+            ExternalBodyStore bodies,
+            PendingCorruptionReports corruption) {
+        this.bodies = bodies;
         this.journal = journal;
         this.memory = memory;
         this.corruption = corruption;
@@ -58,12 +68,17 @@ public final class QueuedMessageReader {
      * @return false if the message is corrupt. It is then reported, and the reader points at a placeholder
      */
     boolean read(QueueEntryChunk chunk, int index) {
-        if (find(chunk, index) && MessageChecksum.matches(checksum, buffer, offset, length)) {
+        if (find(chunk, index) && MessageChecksum.matches(checksum, buffer, offset, length) && hasDeliverableBody()) {
             return true;
         }
         corruption.report(chunk, index);
         pointAt(placeholder(MessageQueue.of(chunk).fullName()));
         return false;
+    }
+
+    private boolean hasDeliverableBody() {
+        ExternalBody body = externalBody();
+        return body == null || bodies.isDeliverable(body);
     }
 
     /** Points at a message that was just verified. The journal must not have been used since. */
@@ -172,10 +187,23 @@ public final class QueuedMessageReader {
         return null;
     }
 
+    /** What is left of the external body of a corrupt message; null if it has none. */
+    public ExternalBody salvageBody(QueueEntryChunk chunk, int index) {
+        StoredBody body;
+        if (find(chunk, index) && current().isIntact()) {
+            body = externalBody() == null ? null : bodies.find(externalBody().id());
+        } else {
+            body = bodies.findByMessage(number);
+        }
+        return body == null ? null : new ExternalBody(body.id(), body.length(), MessageChecksum.NONE, true);
+    }
+
     /** Returns the bytes from the start of an entry's record: this many, and at least what a record of only that message has. */
     public byte[] rawRecord(QueueEntryChunk chunk, int index, int recordLength) {
+        // The length of an entry includes an external body.
+        int messageLength = bodies.findByMessage(chunk.number(index)) == null ? chunk.length(index) : 0;
         return journal.readUnchecked(
-                chunk.position(index), Math.max(recordLength, chunk.length(index) + USUAL_RECORD_OVERHEAD));
+                chunk.position(index), Math.max(recordLength, messageLength + USUAL_RECORD_OVERHEAD));
     }
 
     StoredMessage current() {
@@ -222,9 +250,20 @@ public final class QueuedMessageReader {
         return length;
     }
 
+    /** The reference to the message's body if that is stored apart, otherwise null. */
+    public ExternalBody externalBody() {
+        return ExternalBody.of(buffer, offset, length);
+    }
+
+    /** Starts reading the external body. */
+    public FrameTail readBody() {
+        return bodies.read(externalBody());
+    }
+
     /** The checksum to send with the message. */
     public int checksum() {
-        return current().checksumToKeep();
+        ExternalBody body = externalBody();
+        return body == null ? current().checksumToKeep() : body.checksumWith(body.prefix(buffer, offset, length));
     }
 
     /** Whether the message survives a restart. */

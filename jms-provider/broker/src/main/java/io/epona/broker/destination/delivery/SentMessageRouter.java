@@ -16,6 +16,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.batch.MessageBatchHeader;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -42,6 +43,7 @@ public final class SentMessageRouter {
     private final DestinationRegistry destinations;
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
+    private final ExternalBodyStore bodies;
     private final JournalReferenceCounts references;
     private final HistoryGaps gaps;
     private final boolean isJournalDurable;
@@ -70,6 +72,7 @@ public final class SentMessageRouter {
             DestinationRegistry destinations,
             JournalEffectWriter effects,
             InMemoryMessageStore memory,
+            ExternalBodyStore bodies,
             JournalReferenceCounts references,
             HistoryGaps gaps,
             MessageNumberSequence numbers,
@@ -79,6 +82,7 @@ public final class SentMessageRouter {
         this.references = references;
         this.effects = effects;
         this.memory = memory;
+        this.bodies = bodies;
         this.isJournalDurable = isJournalDurable;
         this.numbers = numbers;
         this.duplicates = new DuplicateFilter(destinations, effects);
@@ -396,6 +400,7 @@ public final class SentMessageRouter {
             read(message);
             if (!encoded.isPersistent()
                     || !batch.hasRoomFor(message.length())
+                    || message.externalBody() != null
                     || duplicates.idOf(destination, message) != null) {
                 break;
             }
@@ -443,6 +448,7 @@ public final class SentMessageRouter {
         EntryFields fields = entryFields(message, isSpilled);
         long position;
         if (isPersistent || isSpilled) {
+            bodies.addReference(message, 0, number, isPersistent);
             position = effects.messageAdded(
                     number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
         } else {
@@ -465,7 +471,7 @@ public final class SentMessageRouter {
     private EntryFields entryFields(StoredMessage message, boolean isSpilled) {
         read(message);
         return new EntryFields(
-                message.length(),
+                message.size(),
                 encoded.priority(),
                 encoded.expirationMs(),
                 encoded.dueMs(),

@@ -7,6 +7,7 @@ import io.epona.broker.message.queue.OrderedQueueInserter;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
@@ -15,22 +16,27 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Adds retained messages to a subscription that catches up or seeks. Event loop only. */
-final class HistoryMessageInserter {
+public final class HistoryMessageInserter {
     /** The delivery counts of an undelivered message that is in one queue. */
     private static final IntArrayList NO_DELIVERIES = new IntArrayList(new int[1], 1, 0);
 
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
+    private final ExternalBodyStore bodies;
     private final MessageNumberSequence numbers;
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     private final LongArrayList dueTimesMs = new LongArrayList(new long[1], 1, 0);
     private final IntArrayList durableTargets = new IntArrayList();
 
-    HistoryMessageInserter(
-            JournalEffectWriter effects, JournalReferenceCounts references, MessageNumberSequence numbers) {
+    public HistoryMessageInserter(
+            JournalEffectWriter effects,
+            JournalReferenceCounts references,
+            ExternalBodyStore bodies,
+            MessageNumberSequence numbers) {
         this.effects = effects;
         this.references = references;
+        this.bodies = bodies;
         this.numbers = numbers;
     }
 
@@ -57,6 +63,7 @@ final class HistoryMessageInserter {
         if (subscription.isDurable()) {
             durableTargets.addInt(subscription.number());
         }
+        bodies.addReference(message, 0, number, false);
         long position = effects.messageRelocated(number, isSpilled, durableTargets, NO_DELIVERIES, dueTimesMs, message);
         add(subscription, message, number, position, dueMs, isSpilled);
     }
@@ -70,6 +77,7 @@ final class HistoryMessageInserter {
      */
     void addByReference(MessageQueue subscription, StoredMessage message, long number, long position, long dueMs) {
         read(message);
+        // The message's own reference keeps an external body: compaction finds this entry by its number.
         add(subscription, message, number, position, dueMs, false);
     }
 
@@ -82,17 +90,11 @@ final class HistoryMessageInserter {
             long dueMs,
             boolean isSpilled) {
         int traits = QueueEntryAttributes.of(1, isSpilled, 0);
-        references.retain(position, QueueEntryAttributes.share(message.length(), traits));
+        references.retain(position, QueueEntryAttributes.share(message.size(), traits));
         OrderedQueueInserter.add(
                 subscription,
                 new OrderedQueueInserter.Entry(
-                        number,
-                        position,
-                        message.length(),
-                        encoded.priority(),
-                        dueMs,
-                        traits,
-                        groups.groupOf(encoded)));
+                        number, position, message.size(), encoded.priority(), dueMs, traits, groups.groupOf(encoded)));
     }
 
     private void read(StoredMessage message) {

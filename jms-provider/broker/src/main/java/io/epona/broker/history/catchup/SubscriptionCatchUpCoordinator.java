@@ -19,7 +19,6 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.text.Beginning;
@@ -61,7 +60,7 @@ public final class SubscriptionCatchUpCoordinator {
             BrokerEventLoop loop,
             DestinationRegistry destinations,
             MessageNumberSequence numbers,
-            JournalReferenceCounts references,
+            HistoryMessageInserter inserter,
             MessageHistoryMetadata metadata,
             JournalEffectWriter effects,
             DuplicateSendDetector duplicateDetector,
@@ -74,7 +73,7 @@ public final class SubscriptionCatchUpCoordinator {
         this.loop = loop;
         this.destinations = destinations;
         this.numbers = numbers;
-        this.inserter = new HistoryMessageInserter(effects, references, numbers);
+        this.inserter = inserter;
         this.metadata = metadata;
         this.effects = effects;
         this.progress = new SubscriptionProgressStore(duplicateDetector, effects);

@@ -156,6 +156,11 @@ public final class DestinationRetention implements HistoryArchiver {
         return !archive.isEmpty() && totals().isOldestRetained();
     }
 
+    @Override
+    public boolean isHistoryInTheWay() {
+        return new HistoryTruncator(journal, archive, ages).isHistoryInTheWay(retainedLength());
+    }
+
     private Totals totals() {
 
         long nowMs = clock.time();

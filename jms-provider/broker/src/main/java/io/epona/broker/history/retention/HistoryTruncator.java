@@ -55,7 +55,7 @@ final class HistoryTruncator {
         archive.truncate(destinations, starts, true);
     }
 
-    private boolean isHistoryInTheWay(long retainedLength) {
+    boolean isHistoryInTheWay(long retainedLength) {
         long garbage = journal.logLength() - journal.liveLength() - retainedLength;
         return retainedLength > journal.segmentLength() / SMALL_DIVISOR
                 && garbage < journal.logLength() / GARBAGE_DIVISOR;

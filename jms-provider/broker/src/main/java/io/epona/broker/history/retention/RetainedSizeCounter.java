@@ -140,7 +140,8 @@ final class RetainedSizeCounter {
             while (scanner.next(Long.MAX_VALUE)) {
                 RetainedDestination destination = policies.destinationOf(scanner.message(), scanner.found());
                 if (destination != null) {
-                    destination.count(scanner.found(), scanner.message().length(), journal.segmentLength());
+                    destination.count(
+                            scanner.found(), scanner.message().stored().size(), journal.segmentLength());
                     wakeLater();
                 }
             }

@@ -40,6 +40,8 @@ public final class MessageHistoryReader {
 
     private int taskLength;
     private long dueMs;
+    /** Whether the current message is a gap by itself. */
+    private boolean isBodyMissing;
 
     /**
      * Creates a reader of the messages that have been appended so far.
@@ -152,11 +154,21 @@ public final class MessageHistoryReader {
             if (isWanted(runs == null ? scanner.message().stored() : runs.message())) {
                 dueMs = history.dueMs(number(), runs == null ? encoded.dueMs() : runs.dueMs());
                 if (dueMs != MessageHistoryMetadata.CANCELLED) {
+                    requireBody();
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /** An external body is deleted ahead of its head if the reader's pin has expired, or the disk is filling up. */
+    private void requireBody() {
+        isBodyMissing = message().externalBody() != null && number() <= history.completeAfter(source.number());
+        if (isBodyMissing) {
+            throw new JournalFailedException(
+                    "messages were dropped from the log before they were read: arrived=" + timeOf(number()));
+        }
     }
 
     private boolean nextStored(long last) {
@@ -227,7 +239,11 @@ public final class MessageHistoryReader {
      */
     public boolean skipGap() {
         long after = history.completeAfter(source.number());
-        if (runs != null) {
+        if (isBodyMissing) {
+            // The reader has passed that message, and is still in the log.
+            isBodyMissing = false;
+            return true;
+        } else if (runs != null) {
             open(Math.max(after, runs.number()));
             return true;
         } else if (after <= scanner.number() && !scanner.isLost()) {

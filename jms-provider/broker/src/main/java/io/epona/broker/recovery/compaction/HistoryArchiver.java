@@ -27,4 +27,7 @@ public interface HistoryArchiver {
      * @throws io.epona.journal.JournalFailedException if the log cannot be read
      */
     boolean archiveOldest(long appendLimit, long copiedLength, boolean isDiskFilling);
+
+    /** Whether too little of the log is garbage for compaction alone to make room on the disk. */
+    boolean isHistoryInTheWay();
 }

@@ -5,6 +5,7 @@ import io.epona.broker.destination.delivery.MessageRelocator;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -23,6 +24,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
@@ -77,6 +79,8 @@ public final class JournalCompactor {
     private final LongSupplier nanoTime;
     private final JournalEffectWriter effects;
     private final MessageRelocator relocator;
+    private final ExternalBodyStore bodies;
+    private final ExternalBodyCompactor bodyCompactor;
     /** The damaged positions in the segment. */
     private final LongArrayList damaged = new LongArrayList();
 
@@ -112,7 +116,8 @@ public final class JournalCompactor {
             BrokerState state,
             List<JournaledState> recorded,
             JournalRetention retention,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            EpochClock clock) {
         this.nanoTime = nanoTime;
         this.retention = retention;
         this.journal = journal;
@@ -124,6 +129,8 @@ public final class JournalCompactor {
         this.recorded = recorded;
         effects = state.effects();
         relocator = new MessageRelocator(router, state.effects(), state.references(), state.origins());
+        bodies = state.bodies();
+        bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();
         seenLive = journal.liveLength();
     }
@@ -146,6 +153,7 @@ public final class JournalCompactor {
         try {
             long before = journal.appendPosition();
             boolean isDone = copyLiveMessages(before + limit)
+                    && bodyCompactor.step(before + limit)
                     && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
                     && rewriteState();
             copiedLength += journal.appendPosition() - before;
@@ -205,8 +213,13 @@ public final class JournalCompactor {
         long stateLength = Math.max(recordedLength(), compactedSize.length());
         boolean isStateLarge = stateLength > journal.segmentLength() / LARGE_STATE_DIVISOR;
         long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
-        long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + retention.length() + stateLength) + spareLength;
-        boolean isFree = !isStateLarge && !journal.isOldestRetained() && !retention.isInOldest();
+        long lengthLimit =
+                LENGTH_FACTOR * (journal.liveLength() + bodies.pinnedLength() + retention.length() + stateLength)
+                        + spareLength;
+        boolean isFree = !isStateLarge
+                && !journal.isOldestRetained()
+                && !retention.isInOldest()
+                && !bodyCompactor.isOldestNeeded();
         return isFree || retainedStart - journal.oldestPosition() > lengthLimit;
     }
 
@@ -230,6 +243,7 @@ public final class JournalCompactor {
         long start = journal.isOldestRetained() ? journal.oldestPosition() : segmentEnd;
         cursor = new VerifyingJournalCursor(journal.cursor(start, segmentEnd));
         damaged.clear();
+
         copiedLength = 0;
         return true;
     }

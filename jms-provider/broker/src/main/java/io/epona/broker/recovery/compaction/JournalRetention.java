@@ -84,6 +84,16 @@ public final class JournalRetention {
         return Math.max(wanted, isCutShort ? abandonedEnd : Math.min(abandonedEnd, isArchiving() ? wanted : pin));
     }
 
+    /** Whether the log is kept for anything that is reading it. */
+    boolean hasReaders() {
+        return pinned.getAsLong() != Long.MAX_VALUE && !isOldestAbandoned();
+    }
+
+    /** Whether the disk is filling up, and compaction cannot make room without dropping history early. */
+    boolean isShortened() {
+        return isArchiving() && isOldestAbandoned() && archiver.isHistoryInTheWay();
+    }
+
     private boolean isArchiving() {
         return archiver != null && archiver.isEnabled();
     }

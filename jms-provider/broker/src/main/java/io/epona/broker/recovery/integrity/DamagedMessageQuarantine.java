@@ -8,6 +8,7 @@ import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.recovery.BrokerState;
@@ -161,7 +162,7 @@ public final class DamagedMessageQuarantine {
             if (!hasRoomFor(orphan.bytes().length)) {
                 return false;
             }
-            store(new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes()), true);
+            store(new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes(), null), true);
             orphans.remove(orphans.size() - 1);
         } else if (!reports.entries().isEmpty()) {
             PendingCorruptionReports.Entry entry = reports.entries().iterator().next();
@@ -204,7 +205,12 @@ public final class DamagedMessageQuarantine {
             return true;
         }
         boolean isRecorded = position >= 0 && queue.isDurable();
-        store(new QuarantinedMessageRecord(queue.fullName(), position, salvage(chunk, index)), !isRecorded);
+        ExternalBody body = reader.salvageBody(chunk, index);
+        byte[] bytes = salvage(chunk, index);
+        store(new QuarantinedMessageRecord(queue.fullName(), position, bytes, null), !isRecorded && body == null);
+        if (body != null) {
+            store(new QuarantinedMessageRecord(queue.fullName(), position, bytes, body), !isRecorded);
+        }
         LongArrayList removed = new LongArrayList();
         deliveries.statistics().trace().onLeft(queue, chunk.number(index), "quarantined");
         deliveries.remove(queue, chunk, index, removed);

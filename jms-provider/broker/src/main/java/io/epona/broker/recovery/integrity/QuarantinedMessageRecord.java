@@ -2,6 +2,7 @@ package io.epona.broker.recovery.integrity;
 
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
@@ -18,8 +19,9 @@ import java.util.Map;
  * @param origin the queue that contained it, null for none
  * @param position the position of its record, negative if it was in memory
  * @param bytes the damaged bytes
+ * @param externalBody null, except in a second record for a message that had one; it then replaces those bytes
  */
-record QuarantinedMessageRecord(QueueName origin, long position, byte[] bytes) {
+record QuarantinedMessageRecord(QueueName origin, long position, byte[] bytes, ExternalBody externalBody) {
     /** A longer id is more likely a result of the damage. */
     private static final int MAX_ID_LENGTH = 256;
 
@@ -37,9 +39,14 @@ record QuarantinedMessageRecord(QueueName origin, long position, byte[] bytes) {
         if (position >= 0) {
             properties.put("JMS_Epona_JournalPosition", position);
         }
+        if (externalBody != null) {
+            properties.put("JMS_Epona_BodyOnly", true);
+        }
         GeneratedMessageEncoder.MessageContent fields = new GeneratedMessageEncoder.MessageContent(
                 true, DestinationSettings.QUARANTINE_QUEUE, "ID:quarantine-" + number, properties, "");
-        return new GeneratedMessageEncoder().encode(fields, BodyKind.BYTES, bytes, nowMs);
+        StoredMessage message = new GeneratedMessageEncoder()
+                .encode(fields, BodyKind.BYTES, externalBody == null ? bytes : new byte[0], nowMs);
+        return externalBody == null ? message : StoredMessage.of(externalBody.head(message.bytes()));
     }
 
     private static void putUnlessEmpty(Map<String, Object> properties, String name, String value) {

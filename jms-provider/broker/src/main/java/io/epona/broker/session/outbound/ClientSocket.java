@@ -1,5 +1,6 @@
 package io.epona.broker.session.outbound;
 
+import io.epona.protocol.transport.FrameTail;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
@@ -54,6 +55,20 @@ public interface ClientSocket {
         frame.putBytes(offset(), head, 0, head.capacity());
         frame.putBytes(offset() + head.capacity(), message, offset, length);
         end(head.capacity() + length);
+    }
+
+    /**
+     * Writes a frame whose end is read as it is sent, or at once if the socket has no fragments.
+     *
+     * @param head the frame up to the tail
+     */
+    default void writeStreamed(DirectBuffer head, FrameTail tail) {
+        int length = head.capacity() + tail.remaining();
+        MutableDirectBuffer frame = begin(length);
+        frame.putBytes(offset(), head, 0, head.capacity());
+        tail.read(frame, offset() + head.capacity(), tail.remaining());
+        tail.close();
+        end(length);
     }
 
     /**

@@ -45,6 +45,7 @@ final class DeliveryFrameEncoder {
                 && deliveryId == nextId
                 && newCount == deliveryCount
                 && newFlags == flags
+                && message.externalBody() == null
                 && socket.appendDelivery(
                         frame, message.checksum(), message.buffer(), message.offset(), message.length());
         nextId = deliveryId + 1;

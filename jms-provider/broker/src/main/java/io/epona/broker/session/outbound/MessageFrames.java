@@ -1,14 +1,16 @@
 package io.epona.broker.session.outbound;
 
 import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.ExternalBody;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * Writes a frame that consists of a head and a message. The head is the SBE header, the block and the message's length. A
- * large message is not copied into the frame, but shared with the other frames that carry it.
+ * large message is not copied into the frame, but shared with the other frames that carry it, and an external body is streamed.
  */
 final class MessageFrames {
     private MessageFrames() {}
@@ -29,6 +31,16 @@ final class MessageFrames {
 
     static void end(
             ClientSocket socket, MutableDirectBuffer buffer, int headLength, long number, QueuedMessageReader message) {
+        ExternalBody body = message.externalBody();
+        if (body != null) {
+            byte[] prefix = body.prefix(message.buffer(), message.offset(), message.length());
+            NioBuffer start = new NioBuffer();
+            start.wrap(Arrays.copyOf(buffer.byteArray(), headLength + prefix.length));
+            start.putInt(headLength - Integer.BYTES, prefix.length + body.length(), ByteOrder.LITTLE_ENDIAN);
+            start.putBytes(headLength, prefix);
+            socket.writeStreamed(start, message.readBody());
+            return;
+        }
         int headEnd = offset(socket, message) + headLength;
         buffer.putInt(headEnd - Integer.BYTES, message.length(), ByteOrder.LITTLE_ENDIAN);
         if (isLarge(message)) {
@@ -40,6 +52,6 @@ final class MessageFrames {
     }
 
     private static boolean isLarge(QueuedMessageReader message) {
-        return message.length() > Protocol.LARGE_FRAME_LENGTH;
+        return message.length() > Protocol.LARGE_FRAME_LENGTH || message.externalBody() != null;
     }
 }

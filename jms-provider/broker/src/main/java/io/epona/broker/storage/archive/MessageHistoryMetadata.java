@@ -134,6 +134,15 @@ public final class MessageHistoryMetadata implements JournaledState {
         }
     }
 
+    /**
+     * Ends a destination's history up to a message whose external body is deleted. The caller's next effect must end the
+     * record group. That is the fact of a large transaction whose start was dropped, so it is recorded as one, under a
+     * number that no transaction has.
+     */
+    public void onBodyDeleted(int destination, long message) {
+        onCommitted(-message, message, new IntArrayList(new int[] {destination}, 1, 0));
+    }
+
     /** The start of the transaction was dropped while it was open, so its messages cannot be read in order. */
     private void truncateArchive(CommittedLargeTransaction commit) {
         for (int number : commit.destinations()) {

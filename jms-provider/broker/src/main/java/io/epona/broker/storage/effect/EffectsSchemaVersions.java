@@ -31,8 +31,8 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version whose messages may be compressed. An older broker would deliver them as they are stored. */
     public static final int COMPRESSION = 9;
 
-    /** The first version whose messages may exceed 16 MiB. An older broker would send them to clients that cannot take them. */
-    public static final int LONG_MESSAGES = 14;
+    /** The first version with external bodies, which messages above 16 MiB need. */
+    public static final int EXTERNAL_BODIES = 15;
 
     private int active = BASELINE;
     private long recordedAt;

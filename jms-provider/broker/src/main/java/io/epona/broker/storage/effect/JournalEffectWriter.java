@@ -3,11 +3,13 @@ package io.epona.broker.storage.effect;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.batch.MessageBatchHeader;
 import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
@@ -378,9 +380,26 @@ public final class JournalEffectWriter {
             this(buffer, offset, length, MessageChecksum.NONE);
         }
 
+        /** A message that fills an array. */
+        public static StoredMessage of(byte[] bytes) {
+            NioBuffer buffer = new NioBuffer();
+            buffer.wrap(bytes);
+            return new StoredMessage(buffer, 0, bytes.length);
+        }
+
         /** Returns a new view of the message's fields, as {@link EncodedMessage#of} does. */
         public EncodedMessage decode() {
             return EncodedMessage.of(buffer, offset, length);
+        }
+
+        /** The reference to the message's body if that is stored apart, otherwise null. */
+        public ExternalBody externalBody() {
+            return ExternalBody.of(buffer, offset, length);
+        }
+
+        /** The length with an external body included. It counts for limits and credit. */
+        public int size() {
+            return ExternalBody.sizeOf(buffer, offset, length);
         }
 
         /** Returns a copy of the message's bytes. */

@@ -1,6 +1,10 @@
 package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.BatchLinkedEncoder;
+import io.epona.broker.effects.BodyChunkAddedEncoder;
+import io.epona.broker.effects.BodyDeletedEncoder;
+import io.epona.broker.effects.BodyIndexedEncoder;
+import io.epona.broker.effects.BodyReferencedEncoder;
 import io.epona.broker.effects.DuplicateIdsAddedEncoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
 import io.epona.broker.effects.HistoryArchivedEncoder;
@@ -48,6 +52,10 @@ final class VersionCheckingEffectSink {
                     HistoryIndexedEncoder.TEMPLATE_ID -> HistoryArchiveRecordEncoder.VERSION;
             case ShardMapSetEncoder.TEMPLATE_ID -> 12;
             case DuplicateIdsAddedEncoder.TEMPLATE_ID -> DuplicateIdRecordEncoder.VERSION;
+            case BodyChunkAddedEncoder.TEMPLATE_ID,
+                    BodyReferencedEncoder.TEMPLATE_ID,
+                    BodyDeletedEncoder.TEMPLATE_ID,
+                    BodyIndexedEncoder.TEMPLATE_ID -> EffectsSchemaVersions.EXTERNAL_BODIES;
             default -> EffectsSchemaVersions.BASELINE;
         };
     }

@@ -1,7 +1,10 @@
 package io.epona.broker.storage.memory;
 
+import io.epona.broker.message.ExternalBody;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +29,10 @@ public final class InMemoryMessageStore {
 
     private final List<ArrayDeque<byte[]>> pools = new ArrayList<>();
     private final long limit;
+    private final ExternalBodyStore bodies;
+    /** The external bodies that slots have pinned. */
+    private final Int2ObjectHashMap<ExternalBody> heads = new Int2ObjectHashMap<>();
+
     private byte[][] contents = new byte[256][];
     private int[] lengths = new int[256];
     private int[] checksums = new int[256];
@@ -37,8 +44,9 @@ public final class InMemoryMessageStore {
     private long used;
 
     /** @param limit the budget in bytes, which {@link #isFull()} reports on; this class does not enforce it */
-    public InMemoryMessageStore(long limit) {
+    public InMemoryMessageStore(long limit, ExternalBodyStore bodies) {
         this.limit = limit;
+        this.bodies = bodies;
         for (int shift = MIN_CLASS_SHIFT; shift <= MAX_CLASS_SHIFT; shift++) {
             pools.add(new ArrayDeque<>());
         }
@@ -75,6 +83,11 @@ public final class InMemoryMessageStore {
         lengths[slot] = length;
         references[slot] = 1;
         used += content.length;
+        ExternalBody body = message.externalBody();
+        if (body != null) {
+            heads.put(slot, body);
+            bodies.pin(body);
+        }
         return handle(slot);
     }
 
@@ -91,6 +104,10 @@ public final class InMemoryMessageStore {
             contents[slot] = null;
             generations[slot] = generations[slot] + 1 & Integer.MAX_VALUE;
             used -= content.length;
+            ExternalBody body = heads.isEmpty() ? null : heads.remove(slot);
+            if (body != null) {
+                bodies.unpin(body);
+            }
             recycle(content);
             if (freeCount == freeSlots.length) {
                 freeSlots = Arrays.copyOf(freeSlots, freeCount * 2);
@@ -104,6 +121,11 @@ public final class InMemoryMessageStore {
         int slot = slot(handle);
         view.wrap(contents[slot]);
         return new StoredMessage(view, 0, lengths[slot], checksums[slot]);
+    }
+
+    /** See {@link StoredMessage#size}. */
+    public int size(long handle) {
+        return message(handle, new NioBuffer()).size();
     }
 
     public int length(long handle) {

@@ -11,6 +11,7 @@ import io.epona.broker.message.queue.QueueHeapEstimator;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -47,6 +48,7 @@ public final class LargeTransactionStore implements JournaledState {
 
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
+    private final ExternalBodyStore bodies;
     private final MessageHistoryMetadata history;
     private final LargeTransactionRecordEncoder encoder;
     private final EncodedMessage encoded = new EncodedMessage();
@@ -59,7 +61,11 @@ public final class LargeTransactionStore implements JournaledState {
     private final Long2LongHashMap positions = new Long2LongHashMap(NONE);
 
     public LargeTransactionStore(
-            JournalEffectWriter effects, JournalReferenceCounts references, MessageHistoryMetadata history) {
+            JournalEffectWriter effects,
+            JournalReferenceCounts references,
+            ExternalBodyStore bodies,
+            MessageHistoryMetadata history) {
+        this.bodies = bodies;
         this.history = history;
         this.effects = effects;
         this.references = references;
@@ -80,19 +86,14 @@ public final class LargeTransactionStore implements JournaledState {
         long group = groups.groupOf(encoded);
         boolean isSpilled = destination.number() == 0 || !encoded.isPersistent();
         long ordinal = transaction.nextOrdinal();
+        bodies.addReference(message, transaction.number(), ordinal, !isSpilled);
         long position = encoder.added(
                 new PendingFields(transaction.number(), ordinal, destination.number(), isSpilled), message);
         int traits = QueueEntryAttributes.of(1, isSpilled, 0);
-        references.retain(position, QueueEntryAttributes.share(message.length(), traits));
+        references.retain(position, QueueEntryAttributes.share(message.size(), traits));
         MessageQueue messages = transaction.part(destination).messages();
         messages.add(
-                ordinal,
-                position,
-                message.length(),
-                encoded.priority(),
-                encoded.expirationMs(),
-                encoded.dueMs(),
-                traits);
+                ordinal, position, message.size(), encoded.priority(), encoded.expirationMs(), encoded.dueMs(), traits);
         if (group != MessageGroupKey.NONE) {
             messages.setLastGroup(encoded.priority(), group);
         }
@@ -165,6 +166,7 @@ public final class LargeTransactionStore implements JournaledState {
      */
     public void noteCommitted(long number, long shift, long position) {
         history.restoreCommit(number, shift);
+        bodies.onCommitted(number, shift);
         shifts.put(number, shift);
         positions.put(number, position);
     }

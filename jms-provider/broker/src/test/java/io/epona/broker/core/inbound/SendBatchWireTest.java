@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.SingleThreadedCore;
 import io.epona.broker.WireClient;
+import io.epona.broker.message.ExternalBody;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
@@ -17,6 +18,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.SendBatchEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -72,6 +74,23 @@ class SendBatchWireTest {
 
         assertDisconnected(ErrorCode.DAMAGED_IN_TRANSIT);
         assertEquals(List.of("one", "two"), stored());
+    }
+
+    @Test
+    void shouldRejectAMessageThatClaimsAnExternalBody() throws Exception {
+        byte[] head = new ExternalBody(1, 1_000, 0, true).head(WireClient.message("q", ""));
+        NioBuffer frame = NioBuffer.allocate(head.length + 64);
+        new SendEncoder()
+                .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
+                .session(1)
+                .sequence(2)
+                .checksum(MessageChecksum.of(head, 0, head.length))
+                .putMessage(head, 0, head.length);
+
+        producer.send(frame);
+
+        assertDisconnected(ErrorCode.MALFORMED_FRAME);
+        assertEquals(List.of("one"), stored());
     }
 
     @ParameterizedTest

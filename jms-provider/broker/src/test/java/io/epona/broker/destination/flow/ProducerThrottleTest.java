@@ -8,11 +8,14 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
+import java.util.Timer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +33,12 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
     private long dueMs;
     private Runnable timer;
     private int grantCount;
-    private final ProducerThrottle throttle =
-            new ProducerThrottle(this, new VolatileJournal(this), new InMemoryMessageStore(1), SETTINGS, () -> nowMs);
+    private final ProducerThrottle throttle = new ProducerThrottle(
+            this,
+            new VolatileJournal(this),
+            new InMemoryMessageStore(1, new ExternalBodyStore(new JournalEffectWriter(Durability.OS), () -> 0)),
+            SETTINGS,
+            () -> nowMs);
 
     private void send(int count) {
         for (int i = 0; i < count; i++) {

@@ -33,6 +33,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Timer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,7 +151,7 @@ class CronSchedulerTest {
 
     /** The due times of the messages in the queue, taken from their ids. */
     private List<String> sent() {
-        QueuedMessageReader reader = new QueuedMessageReader(journal, state.memory(), state.corruption());
+        QueuedMessageReader reader = state.newReader(journal);
         List<String> times = new ArrayList<>();
         state.destinations().findQueue("jobs").forEach((chunk, index) -> {
             StoredMessage message = reader.stored(chunk, index);

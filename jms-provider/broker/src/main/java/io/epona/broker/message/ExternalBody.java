@@ -1,0 +1,79 @@
+package io.epona.broker.message;
+
+import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.MessageDecoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
+
+/**
+ * Refers to the body of a long message, which the journal has in records of its own.
+ *
+ * <p>The message is stored as its <em>head</em>: a well-formed message with the same headers and properties, a flag, and
+ * this reference in place of the body. Queues, transactions and history treat a head like any message.
+ *
+ * @param id {@link #DISCARDED} if the body was not stored
+ * @param checksum the CRC-32C of the body
+ * @param isSalvaged whether the body is known to be damaged, and is delivered as it is
+ */
+public record ExternalBody(long id, int length, int checksum, boolean isSalvaged) {
+    /** The id of a body that the broker did not accept. */
+    public static final long DISCARDED = 0;
+
+    private static final int ENCODED_LENGTH = Long.BYTES + 2 * Integer.BYTES + Byte.BYTES;
+    /** The byte of a message that has the highest bit of its flags. */
+    private static final int FLAG_AT = Protocol.HEADER_LENGTH + MessageDecoder.flagsEncodingOffset() + 1;
+
+    private static final int FLAG = 0x80;
+
+    /** Whether an encoded message is a head. */
+    public static boolean isIn(DirectBuffer message, int offset, int length) {
+        return length > FLAG_AT + ENCODED_LENGTH && (message.getByte(offset + FLAG_AT) & FLAG) != 0;
+    }
+
+    /** The reference in a head; null for any other message. */
+    public static ExternalBody of(DirectBuffer message, int offset, int length) {
+        if (!isIn(message, offset, length)) {
+            return null;
+        }
+        byte[] bytes = new byte[ENCODED_LENGTH];
+        message.getBytes(offset + length - ENCODED_LENGTH, bytes);
+        ByteBuffer fields = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        return new ExternalBody(fields.getLong(), fields.getInt(), fields.getInt(), fields.get() != 0);
+    }
+
+    /** The length of a message as clients send and receive it. */
+    public static int sizeOf(DirectBuffer message, int offset, int length) {
+        ExternalBody body = of(message, offset, length);
+        return body == null ? length : length - ENCODED_LENGTH + body.length;
+    }
+
+    /**
+     * Encodes the head of a message with this body.
+     *
+     * @param prefix the message up to the content of its body
+     */
+    public byte[] head(byte[] prefix) {
+        ByteBuffer head = ByteBuffer.allocate(prefix.length + ENCODED_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+        head.put(prefix).putLong(id).putInt(length).putInt(checksum).put((byte) (isSalvaged ? 1 : 0));
+        head.putInt(prefix.length - Integer.BYTES, ENCODED_LENGTH).put(FLAG_AT, (byte) (prefix[FLAG_AT] | FLAG));
+        return head.array();
+    }
+
+    /** The inverse of {@link #head}. */
+    public byte[] prefix(DirectBuffer head, int offset, int headLength) {
+        byte[] prefix = new byte[headLength - ENCODED_LENGTH];
+        head.getBytes(offset, prefix);
+        prefix[FLAG_AT] &= (byte) ~FLAG;
+        ByteBuffer.wrap(prefix).order(ByteOrder.LITTLE_ENDIAN).putInt(prefix.length - Integer.BYTES, length);
+        return prefix;
+    }
+
+    /** The checksum of the message that consists of a prefix and this body, without reading the body. */
+    public int checksumWith(byte[] prefix) {
+        return isSalvaged
+                ? MessageChecksum.NONE
+                : MessageChecksum.concatenate(MessageChecksum.of(prefix, 0, prefix.length), checksum, length);
+    }
+}
