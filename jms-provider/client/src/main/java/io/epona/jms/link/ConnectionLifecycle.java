@@ -13,7 +13,6 @@ import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.UriText;
-import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -21,7 +20,6 @@ import io.epona.protocol.transport.FrameSessions;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -29,7 +27,6 @@ import java.util.random.RandomGenerator;
 /** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
 final class ConnectionLifecycle implements FrameReader.Owner {
     private static final AsyncLogger LOG = AsyncLogger.of(ConnectionLifecycle.class);
-    private static final long CLOSE_TIMEOUT_MS = 1_000;
 
     private final EponaUri uri;
     private final Credentials credentials;
@@ -44,6 +41,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final BrokerDialer dialer;
     private final ReconnectScheduler reconnects;
     private final Heartbeats heartbeats;
+    private final LinkCloser closer;
     private final DamagedMessageResendLimit resends = new DamagedMessageResendLimit();
     private ConnectionIdentity identity;
     private volatile ConnectionState state = ConnectionState.NEW;
@@ -58,10 +56,6 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     /** The deadline for retrying the initial connect. */
     private long firstDeadlineNs;
 
-    /** Until then, a close waits for the large frame that last made progress. */
-    private long transferDeadlineNs;
-
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isHandshakeRequested;
     private boolean hasBeenLost;
     private ErrorCodeAndText failure;
@@ -88,7 +82,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         initialBackoff = new ReconnectBackoff(random);
         this.credentials = target.credentials();
         this.loop = lease.loop();
-        this.transferDeadlineNs = loop.nowNs();
+
         this.writer = writer;
         this.routingTable = routingTable;
         this.temporaryNames = temporaryNames;
@@ -97,6 +91,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer);
+        closer = new LinkCloser(loop, uri.option(UriOption.CONNECT_TIMEOUT_MS));
     }
 
     /** From the last handshake; any thread. */
@@ -276,7 +271,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     @Override
     public void onTransferProgress(int number) {
-        extendTransferDeadline();
+        closer.onTransferProgress();
         ClientSession session = routingTable.session(number);
         if (session != null) {
             session.events().onTransferProgress();
@@ -332,7 +327,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     public void onEnded(FrameReader from, ErrorCodeAndText reason) {
         dialer.onEnded(from.link());
         if (state == ConnectionState.CLOSED) {
-            closed.complete(null);
+            closer.onClosed();
             return;
         } else if (from != reader) {
             return;
@@ -493,46 +488,14 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     void close(Runnable whenClosed) {
         boolean isResuming = state == ConnectionState.LOST && hasBeenLost;
         moveTo(ConnectionState.CLOSED);
-        closed.thenRun(whenClosed);
+
         reconnects.stop();
         ErrorCodeAndText reason = new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
         routingTable.sessions().forEach(session -> session.fail(reason));
         fail(waiting, reason);
-        if (reader == null) {
-            closed.complete(null);
-        } else {
-            if (reader.link().isInterleaving()) {
-                // The large frame may still wait for its first acknowledgement.
-                extendTransferDeadline();
-            }
-            // A broker that does not read must not block the close.
-            FrameReader closing = reader;
-            whileClosing(() -> {
-                closing.close();
-                whileClosing(this::onCloseTimeout);
-            });
-            // Before the resume is complete, the broker does not know which deliveries the application has seen.
-            endReader(isResuming ? ended -> ended.end(reason) : FrameReader::disconnect);
-        }
-    }
-
-    /** Runs a task after the close timeout, unless the link is closed by then. */
-    private void whileClosing(Runnable task) {
-        Future<?> timer = loop.schedule(task, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        closed.thenRun(() -> timer.cancel(false));
-    }
-
-    private void extendTransferDeadline() {
-        transferDeadlineNs = loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(uri.option(UriOption.CONNECT_TIMEOUT_MS));
-    }
-
-    private void onCloseTimeout() {
-        if (loop.nowNs() - transferDeadlineNs < 0) {
-            whileClosing(this::onCloseTimeout);
-        } else {
-            WaitTimeouts.warn("connectionClose", CLOSE_TIMEOUT_MS);
-            closed.complete(null);
-        }
+        closer.await(reader, whenClosed);
+        // Before the resume is complete, the broker does not know which deliveries the application has seen.
+        endReader(isResuming ? ended -> ended.end(reason) : FrameReader::disconnect);
     }
 
     private void endReader(Consumer<FrameReader> how) {
