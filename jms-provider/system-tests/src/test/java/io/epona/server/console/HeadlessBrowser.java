@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 final class HeadlessBrowser implements AutoCloseable {
     private static final long TIMEOUT_MS = 30_000;
     private static final String LISTENING = "DevTools listening on ws://";
+    private static final String NAVIGATED = "Inspected target navigated or closed";
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 
     private final Process process;
@@ -126,6 +127,10 @@ final class HeadlessBrowser implements AutoCloseable {
             assertTrue(answer != null, "browser does not answer: method=" + method);
             Map<?, ?> fields = (Map<?, ?>) JsonSchemaCheck.parse(answer);
             if (fields.get("id") instanceof Number number && number.longValue() == id) {
+                if (method.equals("Runtime.evaluate") && answer.contains(NAVIGATED)) {
+                    // The page reloads, as the expression or an earlier one has asked it to, so there is no value.
+                    return Map.of("result", Map.of());
+                }
                 assertTrue(fields.containsKey("result"), answer);
                 return (Map<?, ?>) fields.get("result");
             }
