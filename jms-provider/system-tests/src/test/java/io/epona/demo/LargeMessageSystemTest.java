@@ -129,6 +129,17 @@ class LargeMessageSystemTest {
                 String json = new String(page.readAllBytes(), StandardCharsets.UTF_8);
                 assertTrue(json.contains("\"bodyLength\":" + (LIMIT - 1_000) + ",\"body\":\"\""), json);
             }
+            try (CliProcess small = CliProcess.startJvm(
+                    List.of("-XX:TieredStopAtLevel=1", "-XX:MaxDirectMemorySize=" + LIMIT * 3L / 4),
+                    EponaCli.class.getName(),
+                    "messages",
+                    "browse",
+                    "queue://DLQ.failing",
+                    "--url",
+                    uri)) {
+                assertEquals(1, small.exitCode());
+                assertTrue(small.err().toString().contains("too little direct memory"), small.err()::toString);
+            }
             succeed("backup", at("backup"), "--url", uri);
         }
         succeed("restore", at("backup"), "--data", at("restored"));

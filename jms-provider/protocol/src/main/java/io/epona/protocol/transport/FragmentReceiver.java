@@ -220,8 +220,8 @@ final class FragmentReceiver {
     }
 
     private void reassemble(Assembly assembly, DirectBuffer content, int offset, int length) {
-        if (assembly.bytes == null) {
-            assembly.bytes = channel.alloc().directBuffer(assembly.length, assembly.length);
+        if (assembly.bytes == null && !allocate(assembly)) {
+            return;
         }
         ByteBuf bytes = assembly.bytes;
         ByteBuffer memory = bytes.internalNioBuffer(bytes.writerIndex(), length);
@@ -232,6 +232,24 @@ final class FragmentReceiver {
             NioBuffer frame = new NioBuffer();
             frame.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), assembly.length);
             socket.dispatch(assembly.key.link(), frame, assembly.length);
+        }
+    }
+
+    /** A client has no budget. If it reconnected, it would get the same frame again. */
+    private boolean allocate(Assembly assembly) {
+        try {
+            assembly.bytes = channel.alloc().directBuffer(assembly.length, assembly.length);
+            return true;
+        } catch (OutOfMemoryError e) {
+            if (grants || assembly.length <= Protocol.MAX_FRAME_LENGTH) {
+                throw e;
+            }
+            reject(
+                    assembly.key.link(),
+                    ErrorCode.FRAME_TOO_LONG,
+                    "too little direct memory for a message, raise -Xmx or -XX:MaxDirectMemorySize: length="
+                            + assembly.length);
+            return false;
         }
     }
 
