@@ -29,6 +29,20 @@ class ArtemisSystemTest extends PeerTest {
     }
 
     @Test
+    void shouldMoveTheBacklogOfASubscription() throws Exception {
+        try (JMSContext context = peerFactory().createContext()) {
+            context.createSharedDurableConsumer(context.createTopic("prices"), "billing")
+                    .close();
+            context.createProducer().send(context.createTopic("prices"), "0");
+        }
+
+        Migrate.run(inwards(peer().classPath()), "queue://prices::billing=queue://billing")
+                .expect(0, " 1 0 0");
+
+        Numbers.assertReceived(eponaFactory(), "billing", 1, () -> "");
+    }
+
+    @Test
     void shouldMoveADelayedMessageInAndOutWithItsDueTimeOnlyOnRequest() throws Exception {
         long dueMs = Clock.systemUTC().millis() + TimeUnit.HOURS.toMillis(1);
         try (JMSContext context = peerFactory().createContext()) {

@@ -55,7 +55,9 @@ class ClassicSystemTest extends PeerTest {
                 "queue://named");
 
         Migrate.run(options, "--dry-run").expect(4, "name=content-type");
-        Migrate.run(options, "--rename-properties").expect(0, " 1 0 0");
+        Migrate run = Migrate.run(options, "--rename-properties");
+        run.expect(0, " 1 0 0");
+        run.expect(0, "delayed messages cannot be counted");
 
         try (JMSContext context = eponaFactory().createContext()) {
             assertEquals(

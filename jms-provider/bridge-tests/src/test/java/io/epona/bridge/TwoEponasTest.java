@@ -1,6 +1,7 @@
 package io.epona.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.bridge.flow.Flow;
@@ -18,6 +19,7 @@ import io.epona.testing.Ports;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -179,6 +181,27 @@ class TwoEponasTest {
                 .expect(4, "queue://orders queue://orders 2 1 1");
 
         Numbers.assertReceived(factory(west), "orders", 2, () -> "");
+    }
+
+    @Test
+    void shouldPredictThatAMessageIsTooLongAndKeepItsIdWhenItIsRetried() throws Exception {
+        List<String> both = List.of("--from", east.uri(), "--to", west.uri());
+        try (JMSContext context = factory(east).createContext()) {
+            Message sent = context.createTextMessage("x".repeat(2 * SMALLEST_MESSAGE_LIMIT));
+            context.createProducer().send(context.createQueue("long"), sent);
+            Migrate.run(both, "--dry-run", "queue://long").expect(4, "too long for the target");
+            Migrate.run(both, "queue://long").expect(4, " 0 1 0");
+
+            Migrate.run(List.of("--from", east.uri(), "--to", east.uri()), "queue://PARKED.long=queue://retried")
+                    .expect(0, " 1 0 0");
+
+            Message retried =
+                    context.createConsumer(context.createQueue("retried")).receive(Await.TIMEOUT_MS);
+            assertEquals(sent.getJMSMessageID(), retried.getStringProperty("EponaBridgeMessageID"));
+            assertEquals(sent.getJMSTimestamp(), retried.getObjectProperty("EponaBridgeTimestamp"));
+            assertFalse(retried.propertyExists("EponaBridgeParkReason"));
+        }
+        Migrate.run(both, "--dry-run", "queue://lnog").expect(0, "check the name");
     }
 
     @Test

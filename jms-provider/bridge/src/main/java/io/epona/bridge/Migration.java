@@ -35,9 +35,9 @@ public final class Migration {
     /**
      * The outcome for one queue.
      *
-     * @param left the messages that the source still has
+     * @param left what the source still has
      */
-    public record Result(FlowEnds ends, long moved, long parked, long left) {}
+    public record Result(FlowEnds ends, long moved, long parked, QueueSurvey left) {}
 
     /** @throws IllegalArgumentException if a source is a topic */
     public Migration(FlowSettings settings, List<Flow> flows) {
@@ -100,7 +100,7 @@ public final class Migration {
                 settings.source().releaseDelayed(flow.ends().source().name());
             } else if (!isIdle || left.total() == left.hidden() || fruitlessRuns == MAX_FRUITLESS_RUNS) {
                 return new Result(
-                        flow.ends(), flow.status().moved(), flow.status().parked(), left.total());
+                        flow.ends(), flow.status().moved(), flow.status().parked(), left);
             }
         }
     }

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 final class FlowSource {
     private static final AsyncLogger LOG = AsyncLogger.of(FlowSource.class);
 
-    private static final String PARK_REASON = "EponaBridgeParkReason";
     private static final long POLL_MS = 500;
 
     /** Not 0, since some clients return nothing at once while their next messages are on the way. */
@@ -82,7 +81,12 @@ final class FlowSource {
                 message.getJMSMessageID(),
                 entry.parkReason());
         Map<String, String> changes = new HashMap<>();
-        changes.put(PARK_REASON, entry.parkReason());
+        changes.put(MessageReader.PARK_REASON, entry.parkReason());
+        if (!message.propertyExists(MessageReader.MESSAGE_ID)) {
+            // The parked copy gets an id and a timestamp of its own.
+            changes.put(MessageReader.MESSAGE_ID, message.getJMSMessageID());
+            changes.put(MessageReader.TIMESTAMP, Long.toString(message.getJMSTimestamp()));
+        }
         // With these it would be parked again after a redrive, and then be dropped as a duplicate.
         Stream.of(MessageReader.PATH, MessageReader.DUPLICATE_ID, MessageReader.ARTEMIS_DUPLICATE_ID)
                 .forEach(name -> changes.put(name, null));

@@ -21,8 +21,9 @@ final class MessageReader {
     /** The ids of the destinations that bridges have taken a message from. */
     static final String PATH = "EponaBridgePath";
 
-    private static final String MESSAGE_ID = "EponaBridgeMessageID";
-    private static final String TIMESTAMP = "EponaBridgeTimestamp";
+    static final String PARK_REASON = "EponaBridgeParkReason";
+    static final String MESSAGE_ID = "EponaBridgeMessageID";
+    static final String TIMESTAMP = "EponaBridgeTimestamp";
     private static final String GROUP_ID = "JMSXGroupID";
     private static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
@@ -32,6 +33,7 @@ final class MessageReader {
             "JMSXGroupFirstForConsumer",
             "JMS_Epona_FirstInGroup",
             GROUP_SEQUENCE,
+            PARK_REASON,
             DUPLICATE_ID,
             ARTEMIS_DUPLICATE_ID,
             "__AMQ_CID",
@@ -122,7 +124,9 @@ final class MessageReader {
         if (message.getJMSMessageID() != null) {
             properties.putIfAbsent(MESSAGE_ID, message.getJMSMessageID());
         }
-        properties.putIfAbsent(TIMESTAMP, message.getJMSTimestamp());
+        properties.put(
+                TIMESTAMP,
+                message.propertyExists(TIMESTAMP) ? message.getLongProperty(TIMESTAMP) : message.getJMSTimestamp());
         properties.put(PATH, extend(properties.get(PATH)));
         if (settings.guarantee() == Guarantee.DUPLICATE_ID) {
             properties.put(DUPLICATE_ID, duplicateId(message, body));

@@ -10,6 +10,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -72,18 +73,23 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     }
 
     @Override
-    public long hiddenCount(String queue) throws JMSException {
+    public OptionalLong hiddenCount(String queue) throws JMSException {
         try {
-            return ((Number) manage("queue." + queue, "getScheduledCount", "[]")).longValue()
-                    + ((Number) manage("queue." + queue, "getDeliveringCount", "[]")).longValue();
+            return OptionalLong.of(((Number) manage(resourceOf(queue), "getScheduledCount", "[]")).longValue()
+                    + ((Number) manage(resourceOf(queue), "getDeliveringCount", "[]")).longValue());
         } catch (JMSSecurityException e) {
-            return 0;
+            return OptionalLong.empty();
         }
+    }
+
+    /** The queue of a subscription is named {@code address::queue}, except in management. */
+    private static String resourceOf(String queue) {
+        return "queue." + queue.replaceFirst(".*::", "");
     }
 
     @Override
     public void releaseDelayed(String queue) throws JMSException {
-        manage("queue." + queue, "deliverScheduledMessages", "[\"\"]");
+        manage(resourceOf(queue), "deliverScheduledMessages", "[\"\"]");
     }
 
     /** @param parameters a JSON array */

@@ -5,7 +5,11 @@ import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.message.EponaObjectMessage;
+import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import jakarta.jms.Connection;
@@ -15,6 +19,7 @@ import jakarta.jms.ObjectMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Epona's own client. */
 record EponaProvider(ProviderSettings settings) implements Provider {
@@ -66,8 +71,23 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     }
 
     @Override
-    public long hiddenCount(String queue) throws JMSException {
-        return find(DestinationName.queue(queue)).map(DestinationInfo::delayed).orElse(0L);
+    public OptionalLong hiddenCount(String queue) throws JMSException {
+        return find(DestinationName.queue(queue)).stream()
+                .mapToLong(DestinationInfo::delayed)
+                .findFirst();
+    }
+
+    @Override
+    public long messageLimit() throws JMSException {
+        ShardedConnection connection = ShardedConnection.open(
+                new BrokerUriAndCredentials(
+                        EponaUri.parse(settings.url()), Credentials.of(settings.user(), settings.password())),
+                SharedClientResources.SHARED);
+        try {
+            return connection.openSession(false).messageLimit();
+        } finally {
+            connection.close();
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The JMS client of one broker. The default methods use only the specification. Thread-safe; methods may block. */
 public interface Provider {
@@ -70,9 +71,14 @@ public interface Provider {
         throw new JMSException("this provider cannot list its queues: name each one, without wildcards");
     }
 
-    /** The number of a queue's messages that no browser shows, because they are delayed or in flight; 0 if unknown. */
-    default long hiddenCount(String queue) throws JMSException {
-        return 0;
+    /** The number of a queue's messages that no browser shows, because they are delayed or in flight; empty if unknown. */
+    default OptionalLong hiddenCount(String queue) throws JMSException {
+        return OptionalLong.empty();
+    }
+
+    /** The size above which the broker is known to reject a message. */
+    default long messageLimit() throws JMSException {
+        return Long.MAX_VALUE;
     }
 
     /** Makes a queue's delayed messages deliverable at once. They keep their {@code JMSDeliveryTime}. */

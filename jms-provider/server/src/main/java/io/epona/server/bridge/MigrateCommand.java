@@ -2,6 +2,7 @@ package io.epona.server.bridge;
 
 import io.epona.bridge.Migration;
 import io.epona.bridge.flow.Flow;
+import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
 import io.epona.bridge.flow.QueueSurvey;
 import io.epona.server.shell.CliExitCode;
@@ -10,6 +11,7 @@ import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.text.CliTextTable;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -87,6 +89,7 @@ public final class MigrateCommand implements Callable<Integer> {
                     survey.unconvertible(),
                     left);
             isComplete &= survey.unconvertible() + left == 0;
+            advise(flow.ends(), survey, 0);
             if (survey.firstParkReason() != null) {
                 command.commandLine()
                         .getErr()
@@ -114,9 +117,33 @@ public final class MigrateCommand implements Callable<Integer> {
             progress.finish();
         }
         CliTextTable table = new CliTextTable("SOURCE", "TARGET", "MOVED", "PARKED", "LEFT");
-        results.forEach(result -> table.add(
-                result.ends().source(), result.ends().target(), result.moved(), result.parked(), result.left()));
+        for (Migration.Result result : results) {
+            table.add(
+                    result.ends().source(),
+                    result.ends().target(),
+                    result.moved(),
+                    result.parked(),
+                    result.left().total());
+            advise(result.ends(), result.left(), result.moved() + result.parked());
+        }
         table.print(command.commandLine().getOut());
-        return results.stream().allMatch(result -> result.parked() + result.left() == 0);
+        return results.stream()
+                .allMatch(result -> result.parked() + result.left().total() == 0);
+    }
+
+    /** Prints what the counts do not show. */
+    private void advise(FlowEnds ends, QueueSurvey queued, long takenCount) {
+        PrintWriter err = command.commandLine().getErr();
+        if (takenCount + queued.total() == 0) {
+            err.println("no message was found, check the name: source=" + ends.source());
+        }
+        if (!queued.isHiddenKnown()) {
+            err.println(
+                    "delayed messages cannot be counted with this provider or user, so make sure that none is left: source="
+                            + ends.source());
+        } else if (queued.hidden() > 0 && !movesDelayed) {
+            err.println("messages are delayed or with another consumer; --delayed moves delayed ones: source="
+                    + ends.source() + " count=" + queued.hidden());
+        }
     }
 }
