@@ -76,7 +76,8 @@
         <forkCount>2</forkCount>
         <!-- C2 would take half the CPU time of these short runs. Long runs enable it. -->
         <epona.test.jit>-XX:TieredStopAtLevel=1</epona.test.jit>
-        <epona.test.jvm>-ea -Xmx512m ${epona.test.jit} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
+        <epona.test.gc />
+        <epona.test.jvm>-ea -Xmx512m ${epona.test.jit} ${epona.test.gc} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
 
         <aeron.version>1.51.0</aeron.version>
         <!-- Agrona must be the version that Aeron requires. -->

@@ -14,8 +14,8 @@
     <description>The Epona broker, embedded in an application or as a standalone process.</description>
 
     <properties>
-        <!-- The two halves of the model-based test leave a JVM to the tests that wait for timeouts. -->
-        <forkCount>3</forkCount>
+        <!-- Single-threaded simulations take a tenth less CPU time with this collector. -->
+        <epona.test.gc>-XX:+UseSerialGC</epona.test.gc>
         <epona.sbe.schema>epona-effects.xml</epona.sbe.schema>
         <epona.api.packages>io.epona.broker,io.epona.broker.settings</epona.api.packages>
     </properties>

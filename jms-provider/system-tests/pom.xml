@@ -238,7 +238,7 @@
                 </property>
             </activation>
             <properties>
-                <lightForkCount>4</lightForkCount>
+                <lightForkCount>3</lightForkCount>
                 <!-- An initialized Flight Recorder would hide a leak from ClassLoaderTest, so they do not share a JVM. -->
                 <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java, **/FlightRecorderTest.java</heavy.tests>
             </properties>

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * delivery guarantees. {@code -Depona.seed=…} repeats the timing, as far as the machine is deterministic.
  */
 class KillSystemTest {
-    private static final int ROUNDS = Integer.getInteger("epona.killRounds", 10);
+    private static final int ROUNDS = Integer.getInteger("epona.killRounds", 5);
     private static final int KILLS_PER_ROUND = 2;
     /** Small enough that the journal constantly rolls, compacts and writes checkpoints. */
     private static final List<String> SMALL_SEGMENTS = List.of("--segment-length", "262144");

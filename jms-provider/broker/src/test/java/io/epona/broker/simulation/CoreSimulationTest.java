@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow")
 class CoreSimulationTest {
-    /** {@link CoreSimulationSecondHalfTest} runs as many more. */
+    /** {@link CoreSimulationMoreSeedsTest} runs some more. */
     static final int SEED_COUNT = 200;
 
     static final int OPERATIONS = 300;

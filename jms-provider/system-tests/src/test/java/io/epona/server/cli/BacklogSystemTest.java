@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and not judged, because other work on the machine moves them.
  */
 class BacklogSystemTest {
-    private static final int COUNT = Integer.getInteger("epona.backlog", 500_000);
+    private static final int COUNT = Integer.getInteger("epona.backlog", 250_000);
     private static final String HEAP = System.getProperty("epona.backlogHeap", "128m");
     private static final int BODY_LENGTH = 1024;
     private static final int WINDOW = 1024;

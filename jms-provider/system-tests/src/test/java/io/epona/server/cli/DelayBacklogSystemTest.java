@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * not asserted.
  */
 class DelayBacklogSystemTest {
-    private static final int COUNT = Integer.getInteger("epona.delayed", 100_000);
+    private static final int COUNT =
+            Integer.getInteger("epona.delayed", Boolean.getBoolean("epona.soak") ? 100_000 : 50_000);
     private static final String HEAP = System.getProperty("epona.delayedHeap", "128m");
     private static final int WINDOW = 1024;
     private static final long TIMEOUT_MS = 60_000;

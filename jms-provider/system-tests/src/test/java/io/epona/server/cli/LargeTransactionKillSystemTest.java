@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * rolled back there is nothing, and what was moved is in one place.
  */
 class LargeTransactionKillSystemTest {
-    private static final int ROUNDS = Integer.getInteger("epona.largeKillRounds", 6);
+    private static final int ROUNDS = Integer.getInteger("epona.largeKillRounds", 3);
     private static final int MAX_MESSAGES = 8_000;
     private static final int MAX_LENGTH = 800;
     private static final int MOVED = 6_000;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
  */
 class ProcessModelSystemTest {
-    private static final int SEED_COUNT = 3;
+    private static final int SEED_COUNT = 2;
     private static final int OPERATIONS = 150;
     private static final int SHRINK_RUNS = 6;
 

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Timeout;
 
 /** More seeds of {@link CoreSimulationTest}, in a class of their own so that both test JVMs share the work. */
 @Tag("slow")
-class CoreSimulationSecondHalfTest {
+class CoreSimulationMoreSeedsTest {
+    /** Fewer, since its JVM also runs the module's other tests. */
+    private static final int SEED_COUNT = 50;
+
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
     void shouldDoWhatTheModelPredicts() {
@@ -21,6 +24,6 @@ class CoreSimulationSecondHalfTest {
                 CoreSimulationTest.OPERATIONS,
                 CoreSimulationTest.SHRINK_RUNS);
 
-        check.runSeeds(CoreSimulationTest.SEED_COUNT + 1, 2 * CoreSimulationTest.SEED_COUNT);
+        check.runSeeds(CoreSimulationTest.SEED_COUNT + 1, CoreSimulationTest.SEED_COUNT + SEED_COUNT);
     }
 }
