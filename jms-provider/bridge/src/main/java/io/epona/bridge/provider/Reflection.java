@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Calls the extensions of clients that the bridge is not compiled against. */
 final class Reflection {
-    /** The public methods without parameters, by name. Looking one up for each message would double the cost of reading it. */
+    /** The public methods without parameters, by name. Cached, because some are called for each message. */
     private static final ClassValue<Map<String, Method>> GETTERS = new ClassValue<>() {
         @Override
         protected Map<String, Method> computeValue(Class<?> type) {

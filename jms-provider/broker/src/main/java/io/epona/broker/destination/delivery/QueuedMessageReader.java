@@ -187,7 +187,7 @@ public final class QueuedMessageReader {
         return null;
     }
 
-    /** What is left of the external body of a corrupt message; null if it has none. */
+    /** Returns a salvaged reference to the external body of a corrupt message, or null if it has none. */
     public ExternalBody salvageBody(QueueEntryChunk chunk, int index) {
         StoredBody body;
         if (find(chunk, index) && current().isIntact()) {

@@ -136,8 +136,8 @@ public final class MessageHistoryMetadata implements JournaledState {
 
     /**
      * Ends a destination's history up to a message whose external body is deleted. The caller's next effect must end the
-     * record group. That is the fact of a large transaction whose start was dropped, so it is recorded as one, under a
-     * number that no transaction has.
+     * record group. A large transaction whose start was dropped truncates history in the same way, so this reuses its
+     * record, with the negated message number as the transaction.
      */
     public void onBodyDeleted(int destination, long message) {
         onCommitted(-message, message, new IntArrayList(new int[] {destination}, 1, 0));

@@ -18,7 +18,7 @@ public final class BodyRecordEncoder {
 
     private BodyRecordEncoder() {}
 
-    /** What each record of a body repeats. */
+    /** The metadata of a body, repeated in each of its chunk records and in its checkpoint record. */
     public record BodyFields(long id, int length, int chunkLength, boolean isDamaged) {}
 
     public static long chunk(JournalEffectWriter effects, BodyFields body, int index, byte[] content, int length) {
