@@ -40,6 +40,9 @@
         <module>jms-provider/broker</module>
         <module>jms-provider/tools</module>
         <module>jms-provider/directory</module>
+        <module>jms-provider/gateway</module>
+        <module>jms-provider/amqp</module>
+        <module>jms-provider/stomp</module>
         <module>jms-provider/bridge</module>
         <module>cluster-aeron</module>
         <module>jms-provider/demo</module>
@@ -93,6 +96,7 @@
         <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>
+        <protonj2.version>1.5.0</protonj2.version>
         <sbe.version>1.37.1</sbe.version>
         <slf4j.version>2.0.20</slf4j.version>
         <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
@@ -149,6 +153,21 @@
             <dependency>
                 <groupId>io.epona</groupId>
                 <artifactId>epona-directory</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-gateway</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-amqp</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-stomp</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="18" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="19" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -350,6 +350,34 @@
     <sbe:message name="Expired" id="34">
         <field name="consumer" id="1" type="uint32" />
         <field name="deliveryId" id="2" type="int64" />
+    </sbe:message>
+
+    <!-- Deliveries that the application could not process: requeued with a higher count, or dead-lettered at once -->
+    <sbe:message name="FailDeliveries" id="39" sinceVersion="19">
+        <field name="consumer" id="1" type="uint32" />
+        <field name="deadLetter" id="2" type="uint8" />
+        <group name="ranges" id="3" dimensionType="groupSizeEncoding">
+            <field name="from" id="1" type="int64" />
+            <field name="to" id="2" type="int64" />
+        </group>
+    </sbe:message>
+
+    <!-- The client id to which the subscription names of the following frames belong -->
+    <sbe:message name="SubscriptionScope" id="44" sinceVersion="19">
+        <data name="clientId" id="1" type="shortText" />
+    </sbe:message>
+
+    <!-- Finds the kind of a destination if that is NONE, and with sends = 1 checks that the client may send to it -->
+    <sbe:message name="CheckDestination" id="42" sinceVersion="19">
+        <field name="request" id="1" type="uint32" />
+        <field name="destinationKind" id="2" type="DestinationKind" />
+        <field name="sends" id="3" type="uint8" />
+        <data name="destination" id="4" type="shortText" />
+    </sbe:message>
+
+    <sbe:message name="DestinationChecked" id="43" sinceVersion="19">
+        <field name="request" id="1" type="uint32" />
+        <field name="destinationKind" id="2" type="DestinationKind" />
     </sbe:message>
 
     <!-- Browsing -->

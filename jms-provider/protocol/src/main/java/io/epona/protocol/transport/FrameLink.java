@@ -103,6 +103,11 @@ public interface FrameLink {
         return false;
     }
 
+    /** The client that a gateway serves over this link; null for a client of Epona's own protocol. */
+    default GatewayClient gatewayClient() {
+        return null;
+    }
+
     /** The peer's address, for logs. */
     String remoteAddress();
 }

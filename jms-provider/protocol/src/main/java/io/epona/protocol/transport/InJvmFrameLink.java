@@ -34,6 +34,9 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     private long writtenBytes;
     private InJvmFrameLink peer;
+    /** Null except at the broker's end of a gateway's link. */
+    private GatewayClient gatewayClient;
+
     private FrameListener listener;
     private boolean isReading = true;
     private volatile long lastReadNs = System.nanoTime();
@@ -49,8 +52,19 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     /** Creates both ends of a link. Each gets its listener on its own event loop before any frame can arrive. */
     static void connect(
             String name, List<String> certificateNames, Transports.Endpoint accepting, Transports.Endpoint connecting) {
-        InJvmFrameLink server = new InJvmFrameLink(name, certificateNames, accepting.loop());
-        InJvmFrameLink client = new InJvmFrameLink(name, List.of(), connecting.loop());
+        connect(new InJvmFrameLink(name, certificateNames, accepting.loop()), accepting, connecting);
+    }
+
+    /** The same for a gateway: the accepting end describes the gateway's client. */
+    static void connect(GatewayClient gatewayClient, Transports.Endpoint accepting, Transports.Endpoint connecting) {
+        InJvmFrameLink server =
+                new InJvmFrameLink(gatewayClient.protocol(), gatewayClient.certificateNames(), accepting.loop());
+        server.gatewayClient = gatewayClient;
+        connect(server, accepting, connecting);
+    }
+
+    private static void connect(InJvmFrameLink server, Transports.Endpoint accepting, Transports.Endpoint connecting) {
+        InJvmFrameLink client = new InJvmFrameLink(server.name, List.of(), connecting.loop());
         server.peer = client;
         client.peer = server;
         server.loop.execute(() -> {
@@ -207,12 +221,18 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     @Override
     public long lastReadNs() {
-        return lastReadNs;
+        // A gateway watches its client by that protocol's own heartbeats.
+        return gatewayClient == null ? lastReadNs : System.nanoTime();
     }
 
     @Override
     public boolean isConfidential() {
-        return true;
+        return gatewayClient == null || gatewayClient.isConfidential();
+    }
+
+    @Override
+    public GatewayClient gatewayClient() {
+        return gatewayClient;
     }
 
     @Override
@@ -222,6 +242,6 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     @Override
     public String remoteAddress() {
-        return "vm://" + name;
+        return gatewayClient == null ? "vm://" + name : gatewayClient.address();
     }
 }

@@ -42,12 +42,13 @@ public final class TlsAcceptor implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    SSLContext context() {
+    /** The context from which each socket gets its engine. */
+    public SSLContext context() {
         return context;
     }
 
     /** Runs a task on one of the threads, unless the acceptor or the socket is closed by then. */
-    void execute(Channel socket, Runnable task) {
+    public void execute(Channel socket, Runnable task) {
         try {
             threads.execute(() -> {
                 if (socket.isOpen()) {

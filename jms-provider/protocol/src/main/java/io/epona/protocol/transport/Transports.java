@@ -99,15 +99,20 @@ public final class Transports {
      * @param tls null for connections without TLS; the caller closes it
      */
     public static ChannelFuture listen(InetSocketAddress address, Endpoint endpoint, TlsAcceptor tls) {
+        return listen(address, endpoint.loop(), new LinkInitializer(false, endpoint, tls));
+    }
+
+    /** Accepts sockets of any protocol on an event loop from {@link #newServerLoop}. */
+    public static ChannelFuture listen(InetSocketAddress address, EventLoop loop, ChannelInitializer<Channel> sockets) {
         return new ServerBootstrap()
-                .group(endpoint.loop())
+                .group(loop)
                 .channel(Listening.USES_EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new LinkInitializer(false, endpoint, tls))
+                .childHandler(sockets)
                 .bind(address);
     }
 
@@ -210,6 +215,15 @@ public final class Transports {
         }
         InJvmFrameLink.connect(target, alias.certificateNames(), accepting, endpoint);
         return endpoint.loop().newSucceededFuture(null);
+    }
+
+    /**
+     * Connects a gateway to the broker on behalf of one of its clients.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if the broker has stopped
+     */
+    public static void connectGateway(GatewayClient client, Endpoint broker, Endpoint gateway) {
+        InJvmFrameLink.connect(client, broker, gateway);
     }
 
     /** Frames a connected channel that is no TCP socket, such as a simulated one. Call before it is registered. */

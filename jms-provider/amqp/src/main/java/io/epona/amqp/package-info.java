@@ -1,0 +1,2 @@
+/** The amqp gateway. */
+package io.epona.amqp;

@@ -1,0 +1,24 @@
+package io.epona.protocol.gateway;
+
+import io.epona.protocol.LoginMechanism;
+import io.epona.protocol.transport.GatewayClient;
+import io.epona.protocol.transport.Transports;
+
+/** The broker, as its gateways see it. Thread-safe. */
+public interface GatewayHost {
+    /**
+     * Opens a link to the core, whose listener is created on the endpoint's event loop.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if the broker has stopped
+     */
+    void connect(GatewayClient client, Transports.Endpoint gateway);
+
+    /** Whether the broker has users. Without any, it accepts everybody. */
+    boolean hasUsers();
+
+    /** Whether the broker accepts clients without credentials. */
+    boolean isAnonymousAllowed();
+
+    /** How the broker verifies the password of a user. An empty name stands for the bearer of a token. */
+    LoginMechanism mechanismFor(String user);
+}

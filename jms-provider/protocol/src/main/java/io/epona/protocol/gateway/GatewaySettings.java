@@ -1,0 +1,22 @@
+package io.epona.protocol.gateway;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Where a gateway listens, and how much of the process it may use.
+ *
+ * @param tls null if the broker has no certificate; otherwise the port accepts TLS
+ * @param requiresTls whether the port rejects clients without TLS
+ * @param socketLimit how many sockets may be open
+ * @param bufferBytes how much all its connections may buffer together
+ * @param origins from which web pages may open a WebSocket
+ */
+public record GatewaySettings(
+        InetSocketAddress address,
+        SSLContext tls,
+        boolean requiresTls,
+        int socketLimit,
+        long bufferBytes,
+        List<String> origins) {}

@@ -1,0 +1,2 @@
+/** The stomp gateway. */
+package io.epona.stomp;
