@@ -19,4 +19,6 @@ module io.epona.broker {
     exports io.epona.broker.users;
 
     exports io.epona.broker.storage.effect to io.epona.cluster;
+
+    uses io.epona.protocol.gateway.GatewayProvider;
 }

@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -39,6 +41,9 @@ public final class BrokerBuilder {
     /** The same for a broker that has no journal to stream them to. */
     private static final long MESSAGES_WITHOUT_JOURNAL = 14;
 
+    /** A gateway holds a message as received and as translated. */
+    private static final long MESSAGES_PER_GATEWAY = 2;
+
     /** Some collectors keep a part of {@code -Xmx} to themselves. */
     private static final long ADVISED_EXTRA_MESSAGES = 2;
 
@@ -50,6 +55,8 @@ public final class BrokerBuilder {
     private final List<Supplier<String>> reloadChecks = new ArrayList<>();
     private ServerTls tls;
     private Integer tlsPort;
+    private final Map<String, Integer> gatewayPorts = new TreeMap<>();
+    private List<String> stompOrigins = List.of();
     private String vmName;
     private Durability durability = Durability.FSYNC;
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
@@ -106,7 +113,34 @@ public final class BrokerBuilder {
         return tls(serverTls);
     }
 
-    /** Disables TCP, so that only clients in this JVM can connect. */
+    /**
+     * Also accepts AMQP 1.0 clients on this port; 0 selects a free port. Needs the artifact {@code io.epona:epona-amqp}.
+     * The port accepts TLS if the broker has a certificate, and requires it if the main port does.
+     */
+    public BrokerBuilder amqpPort(int portNumber) {
+        gatewayPorts.put(BrokerGateways.AMQP, portNumber);
+        return this;
+    }
+
+    /**
+     * Also accepts STOMP clients on this port, over TCP and WebSocket; 0 selects a free port. Needs the artifact
+     * {@code io.epona:epona-stomp}. TLS is as for {@link #amqpPort}.
+     */
+    public BrokerBuilder stompPort(int portNumber) {
+        gatewayPorts.put(BrokerGateways.STOMP, portNumber);
+        return this;
+    }
+
+    /**
+     * Sets the origins of the web pages that may open a WebSocket to the STOMP port, such as
+     * {@code https://shop.example.com}; {@code *} allows all. By default only pages of the same host may.
+     */
+    public BrokerBuilder stompOrigins(List<String> origins) {
+        stompOrigins = List.copyOf(origins);
+        return this;
+    }
+
+    /** Disables the main TCP port, so that only clients in this JVM and those of gateways can connect. */
     public BrokerBuilder withoutTcp() {
         usesTcp = false;
         return this;
@@ -139,11 +173,11 @@ public final class BrokerBuilder {
         if (isInMemory && stateMachine != null) {
             throw invalid("a node of a cluster needs a data directory");
         }
-        for (int each : tlsPort == null ? new int[] {port} : new int[] {port, tlsPort}) {
-            if (each < 0 || each > MAX_PORT) {
-                throw invalid("port not allowed: port=" + each + " allowed=0.." + MAX_PORT);
-            }
+        checkPort(port);
+        if (tlsPort != null) {
+            checkPort(tlsPort);
         }
+        checkGateways();
         if (resumeGraceMs < 0) {
             throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
         }
@@ -154,7 +188,7 @@ public final class BrokerBuilder {
         if (!usesTcp && vmName == null) {
             throw invalid("a broker without TCP needs a vmName");
         }
-        if (!usesTcp && tls != null) {
+        if (!hasPorts() && tls != null) {
             throw invalid("TLS requires TCP");
         }
         checkMemory();
@@ -168,12 +202,26 @@ public final class BrokerBuilder {
         return EponaBroker.start(this);
     }
 
+    private static void checkPort(int portNumber) throws BrokerStartException {
+        if (portNumber < 0 || portNumber > MAX_PORT) {
+            throw invalid("port not allowed: port=" + portNumber + " allowed=0.." + MAX_PORT);
+        }
+    }
+
+    void checkGateways() throws BrokerStartException {
+        for (Map.Entry<String, Integer> gateway : gatewayPorts.entrySet()) {
+            checkPort(gateway.getValue());
+            BrokerGateways.provider(gateway.getKey());
+        }
+    }
+
     /** Running out of memory would stop the broker, whenever a few clients send messages of the allowed size. */
     void checkMemory() throws BrokerStartException {
         int size = limits.messageSize();
         long heap = Runtime.getRuntime().maxMemory();
         long direct = budgets().directMemory();
-        long count = isInMemory ? MESSAGES_WITHOUT_JOURNAL : MESSAGES_IN_MEMORY;
+        long count = (isInMemory ? MESSAGES_WITHOUT_JOURNAL : MESSAGES_IN_MEMORY)
+                + MESSAGES_PER_GATEWAY * gatewayPorts.size();
         if (size > Protocol.MAX_MESSAGE_LENGTH && Math.min(heap, direct) < count * size) {
             long advisedMib = (count + ADVISED_EXTRA_MESSAGES) * size >> 20;
             throw invalid("too little memory for limits.messageSize, lower it or start the JVM with -Xmx" + advisedMib
@@ -301,7 +349,7 @@ public final class BrokerBuilder {
 
     /** @throws IllegalArgumentException if the settings for users and permissions contradict each other */
     Optional<UserAndPermissionFiles> accessFiles() {
-        if (directoryLogins != null && usesTcp && tls == null) {
+        if (directoryLogins != null && hasPorts() && tls == null) {
             throw new IllegalArgumentException("directory logins require TLS, and the broker has no certificate");
         }
         return UserAndPermissionFiles.of(users(), rights().orElse(null), anonymous(), directoryLogins);
@@ -421,6 +469,20 @@ public final class BrokerBuilder {
 
     boolean usesTcp() {
         return usesTcp;
+    }
+
+    /** Whether other processes can connect, to the main port or to a gateway. */
+    boolean hasPorts() {
+        return usesTcp || !gatewayPorts.isEmpty();
+    }
+
+    /** By protocol. */
+    Map<String, Integer> gatewayPorts() {
+        return gatewayPorts;
+    }
+
+    List<String> stompOrigins() {
+        return stompOrigins;
     }
 
     /**

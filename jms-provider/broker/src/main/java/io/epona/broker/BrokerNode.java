@@ -42,7 +42,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, or its memory is too small, it has
+     * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, its memory is too small, or a gateway is missing, it has
      * {@linkplain #failure failed} on return.
      *
      * @param builder the same on all nodes, except for directory and address
@@ -61,6 +61,7 @@ public final class BrokerNode implements AutoCloseable {
     private void openFiles() {
         try {
             builder.checkMemory();
+            builder.checkGateways();
             List<Supplier<String>> checks = builder.reloadChecks(builder.tlsContext());
             users.start(builder.accessFiles());
             stateMachine

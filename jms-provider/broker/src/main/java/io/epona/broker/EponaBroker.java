@@ -11,7 +11,6 @@ import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.security.reload.UsersAndPermissionsReloader;
-import io.epona.broker.settings.Budgets;
 import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
@@ -26,6 +25,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,8 +63,9 @@ public final class EponaBroker implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final CountDownLatch end = new CountDownLatch(1);
-    private final Budgets budgets;
+    private final GatewayShares shares;
     private final BrokerTransport transport;
+    private final BrokerGateways gateways;
     /** Null for an in-memory broker. */
     private final TemporaryScratchFile pageFile;
 
@@ -79,9 +81,14 @@ public final class EponaBroker implements AutoCloseable {
 
     private EponaBroker(BrokerBuilder brokerBuilder) {
         this.brokerBuilder = brokerBuilder;
-        this.budgets = brokerBuilder.budgets();
+        this.shares = GatewayShares.of(
+                brokerBuilder.budgets(),
+                brokerBuilder.limits(),
+                brokerBuilder.gatewayPorts().size(),
+                brokerBuilder.tls().isPresent());
         this.pageFile = brokerBuilder.isDurable() ? new TemporaryScratchFile(brokerBuilder.directory()) : null;
-        this.transport = new BrokerTransport(budgets, brokerBuilder.tls().isPresent(), this::onFailed);
+        this.transport = new BrokerTransport(shares.core(), brokerBuilder.tls().isPresent(), this::onFailed);
+        this.gateways = new BrokerGateways(transport::endpoint, this::users);
     }
 
     /**
@@ -173,11 +180,12 @@ public final class EponaBroker implements AutoCloseable {
                 brokerBuilder.stateMachine() == null
                         ? CoreSettings.MAX_HEARTBEAT_MS
                         : CoreSettings.CLUSTER_HEARTBEAT_MS,
-                budgets.heap(),
+                shares.core().heap(),
                 CoreSettings.REJECTION_LIMIT,
                 pageFile == null
                         ? QueueMemorySettings.UNPAGED
-                        : QueueMemorySettings.of(brokerBuilder.queueCache(), budgets.heap(), pageFile),
+                        : QueueMemorySettings.of(
+                                brokerBuilder.queueCache(), shares.core().heap(), pageFile),
                 Protocol.MAX_FRAME_LENGTH);
     }
 
@@ -220,7 +228,7 @@ public final class EponaBroker implements AutoCloseable {
                         .tls()
                         .filter(tls -> tls.clients() == ServerTls.ClientCertificates.REQUIRED)
                         .isPresent();
-        return brokerBuilder.usesTcp()
+        return brokerBuilder.hasPorts()
                 && !wantsCertificates
                 && brokerBuilder.users().isEmpty()
                 && brokerBuilder.anonymous().isEmpty()
@@ -267,21 +275,36 @@ public final class EponaBroker implements AutoCloseable {
             throw new BrokerStartException(
                     Reason.ADDRESS_NOT_AVAILABLE, "name in use in this JVM: vmName=" + brokerBuilder.vmName());
         }
+        boolean isPlain = tls == null || brokerBuilder.tlsPort().isPresent();
         if (brokerBuilder.usesTcp()) {
-            boolean isPlain = tls == null || brokerBuilder.tlsPort().isPresent();
             port = listen(brokerBuilder.port(), isPlain ? null : tls);
             if (tls != null) {
                 tlsPort = isPlain ? listen(brokerBuilder.tlsPort().get(), tls) : port;
             }
         }
+        for (Map.Entry<String, Integer> gateway : brokerBuilder.gatewayPorts().entrySet()) {
+            GatewaySettings settings = new GatewaySettings(
+                    address(gateway.getValue()),
+                    tls,
+                    !isPlain,
+                    shares.socketLimit(),
+                    shares.bufferBytes(),
+                    brokerBuilder.stompOrigins());
+            gateways.start(gateway.getKey(), settings);
+        }
     }
 
-    private int listen(int wantedPort, SSLContext tls) throws BrokerStartException {
+    private InetSocketAddress address(int wantedPort) throws BrokerStartException {
         InetSocketAddress address = new InetSocketAddress(brokerBuilder.host(), wantedPort);
         if (address.isUnresolved()) {
             throw new BrokerStartException(
                     Reason.ADDRESS_NOT_AVAILABLE, "host name not known: host=" + brokerBuilder.host());
         }
+        return address;
+    }
+
+    private int listen(int wantedPort, SSLContext tls) throws BrokerStartException {
+        InetSocketAddress address = address(wantedPort);
         try {
             return tls == null ? transport.listen(address) : transport.listen(address, tls);
         } catch (IOException e) {
@@ -372,6 +395,16 @@ public final class EponaBroker implements AutoCloseable {
         return port;
     }
 
+    /** Returns the port for AMQP 1.0 clients; 0 if that gateway is off. */
+    public int amqpPort() {
+        return gateways.port(BrokerGateways.AMQP);
+    }
+
+    /** Returns the port for STOMP clients; 0 if that gateway is off. */
+    public int stompPort() {
+        return gateways.port(BrokerGateways.STOMP);
+    }
+
     /** Returns the data directory; empty for an in-memory broker. */
     public Optional<Path> dataDirectory() {
         return Optional.ofNullable(brokerBuilder.directory());
@@ -434,6 +467,8 @@ public final class EponaBroker implements AutoCloseable {
         if (isClosed.compareAndSet(false, true)) {
             try {
                 transport.stop(code, reason);
+                // After the core, whose Disconnect frames tell the gateways' clients why.
+                gateways.close();
                 reloadErrors.close();
                 if (reloader != null) {
                     reloader.close();

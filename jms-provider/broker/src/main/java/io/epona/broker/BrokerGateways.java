@@ -1,0 +1,107 @@
+package io.epona.broker;
+
+import io.epona.broker.BrokerStartException.Reason;
+import io.epona.broker.users.Users;
+import io.epona.protocol.LoginMechanism;
+import io.epona.protocol.gateway.Gateway;
+import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.gateway.GatewayProvider;
+import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.transport.GatewayClient;
+import io.epona.protocol.transport.Transports;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Starts and stops the gateways of one broker, and is their host. Thread-safe. */
+final class BrokerGateways implements GatewayHost, AutoCloseable {
+    static final String AMQP = "amqp";
+    static final String STOMP = "stomp";
+
+    private final Supplier<Transports.Endpoint> core;
+    private final Supplier<Users> users;
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final List<Gateway> running = new ArrayList<>();
+    private boolean isClosed;
+
+    BrokerGateways(Supplier<Transports.Endpoint> core, Supplier<Users> users) {
+        this.core = core;
+        this.users = users;
+    }
+
+    /** @throws BrokerStartException if the protocol's module is missing */
+    static GatewayProvider provider(String protocol) throws BrokerStartException {
+        String values = "protocol=" + protocol + " artifact=io.epona:epona-" + protocol;
+        try {
+            for (GatewayProvider provider :
+                    ServiceLoader.load(GatewayProvider.class, BrokerGateways.class.getClassLoader())) {
+                if (provider.protocol().equals(protocol)) {
+                    return provider;
+                }
+            }
+        } catch (ServiceConfigurationError | LinkageError e) {
+            throw new BrokerStartException(
+                    Reason.INVALID_SETTING, "gateway cannot be loaded: " + values + " cause=" + e, e);
+        }
+        throw new BrokerStartException(
+                Reason.INVALID_SETTING, "gateway is not installed, add its Maven artifact as a dependency: " + values);
+    }
+
+    /** Does nothing once closed: a leader can be deposed while it starts, and must leave the port to its next term. */
+    synchronized void start(String protocol, GatewaySettings settings) throws BrokerStartException {
+        if (isClosed) {
+            return;
+        }
+        try {
+            Gateway gateway = provider(protocol).start(this, settings);
+            running.add(gateway);
+            ports.put(protocol, gateway.port());
+        } catch (IOException e) {
+            String where =
+                    "protocol=" + protocol + " host=" + settings.address().getHostString() + " port="
+                            + settings.address().getPort();
+            throw new BrokerStartException(
+                    Reason.ADDRESS_NOT_AVAILABLE, "cannot listen: " + where + " cause=" + e.getMessage(), e);
+        }
+    }
+
+    /** Returns 0 if the gateway is off. */
+    int port(String protocol) {
+        return ports.getOrDefault(protocol, 0);
+    }
+
+    @Override
+    public void connect(GatewayClient client, Transports.Endpoint gateway) {
+        Transports.connectGateway(client, core.get(), gateway);
+    }
+
+    @Override
+    public boolean hasUsers() {
+        return users.get().isConfigured();
+    }
+
+    @Override
+    public boolean isAnonymousAllowed() {
+        return users.get().isAnonymousAllowed();
+    }
+
+    @Override
+    public LoginMechanism mechanismFor(String user) {
+        Users current = users.get();
+        LoginMechanism ofDirectory = user.isEmpty() ? LoginMechanism.OIDC : LoginMechanism.LDAP;
+        return current.user(user) == null && current.supports(ofDirectory) ? ofDirectory : LoginMechanism.SCRAM;
+    }
+
+    /** Blocks until the ports are free. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        running.forEach(Gateway::close);
+        running.clear();
+    }
+}
