@@ -1,0 +1,311 @@
+package io.epona.gateway;
+
+import io.epona.gateway.core.CoreConnection;
+import io.epona.gateway.core.CoreError;
+import io.epona.gateway.core.PasswordKeys;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.tls.CertificateSubjectNames;
+import io.epona.protocol.transport.GatewayClient;
+import io.epona.shaded.io.netty.buffer.Unpooled;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
+import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
+import io.epona.shaded.io.netty.channel.ChannelPromise;
+import io.epona.shaded.io.netty.channel.socket.DuplexChannel;
+import io.epona.shaded.io.netty.handler.codec.DecoderException;
+import io.epona.shaded.io.netty.handler.ssl.SslHandler;
+import io.epona.shaded.io.netty.util.ReferenceCountUtil;
+import io.epona.shaded.io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
+
+/**
+ * The socket of one client, and its connection to the core. Event loop only.
+ *
+ * <p>The protocol writes to {@link #channel} without flushing. After each read from the client or the core, both
+ * directions are flushed together, the memory budget is updated, and reading is paused or resumed.
+ */
+public final class GatewaySocket {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(GatewaySocket.class);
+    /** Longer than the core blocks a send. */
+    private static final long CLOSE_TIMEOUT_MS = 30_000;
+    /** How long a client has to read the last frame and close its end. Closing with unread input would reset it. */
+    private static final long LINGER_MS = 2_000;
+
+    private final String protocol;
+    private final Channel channel;
+    private final String address;
+    private final GatewayHost host;
+    private final GatewaySettings settings;
+    private final SocketBudget budget;
+    private final CoreConnection core;
+    private final SocketHeartbeats heartbeats = new SocketHeartbeats(this);
+    private final Runnable flush = this::flush;
+    private ProtocolHandler handler;
+    private Future<?> deadline;
+    private boolean isInHandshake = true;
+    private boolean isClosing;
+    private boolean isFlushRequested;
+
+    GatewaySocket(
+            String protocol,
+            Channel channel,
+            GatewayHost host,
+            GatewaySettings settings,
+            SocketBudget budget,
+            PasswordKeys passwordKeys) {
+        this.protocol = protocol;
+        this.channel = channel;
+        this.host = host;
+        this.settings = settings;
+        this.budget = budget;
+        InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
+        this.address = remote == null ? "unknown" : remote.getHostString() + ":" + remote.getPort();
+        this.core = new CoreConnection(channel.eventLoop(), host, passwordKeys, new CoreOwner());
+    }
+
+    void start(Function<GatewaySocket, ProtocolHandler> handlers) {
+        budget.add(this);
+        setHandshakeDeadline(Protocol.HANDSHAKE_TIMEOUT_MS);
+        channel.pipeline().addLast(new TrafficHandler());
+        handler = handlers.apply(this);
+        channel.pipeline().addLast(new FailureHandler());
+    }
+
+    /** The client's channel, whose pipeline has dealt with TLS. */
+    public Channel channel() {
+        return channel;
+    }
+
+    /** The client's connection to the core. The handshake is complete once that is open. */
+    public CoreConnection core() {
+        return core;
+    }
+
+    /** The broker. */
+    public GatewayHost host() {
+        return host;
+    }
+
+    /** The gateway's settings. */
+    public GatewaySettings settings() {
+        return settings;
+    }
+
+    /** Describes the client. Complete once the protocol has read from it. */
+    public GatewayClient client() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        List<String> names = tls == null
+                ? List.of()
+                : CertificateSubjectNames.ofPeer(tls.engine().getSession());
+        return new GatewayClient(protocol, address, names, tls != null);
+    }
+
+    /** Whether the client reads fast enough for another message to be written. */
+    public boolean isWritable() {
+        return channel.isWritable();
+    }
+
+    /** Gives the client this long from now to complete its handshake. A new socket has ten seconds. */
+    public void setHandshakeDeadline(long timeoutMs) {
+        setDeadline(timeoutMs, () -> fail(ErrorCode.HANDSHAKE_TIMEOUT, "handshake incomplete: waitedMs=" + timeoutMs));
+    }
+
+    private void setDeadline(long timeoutMs, Runnable task) {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+        deadline = task == null ? null : channel.eventLoop().schedule(task, timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Starts the heartbeats.
+     *
+     * @param sendIntervalMs the longest time without a write, after which {@code send} runs; 0 for never
+     * @param timeoutMs how long the client may be silent; 0 for any time
+     */
+    public void startHeartbeats(long sendIntervalMs, Runnable send, long timeoutMs) {
+        heartbeats.start(sendIntervalMs, send, timeoutMs);
+    }
+
+    /** Ends the connection once its sends, commits and settlements have completed. Nothing more is read. */
+    public void close() {
+        if (!isClosing && !core.hasEnded()) {
+            isClosing = true;
+            setDeadline(
+                    CLOSE_TIMEOUT_MS,
+                    () -> fail(ErrorCode.SEND_TIMED_OUT, "sends are still blocked: waitedMs=" + CLOSE_TIMEOUT_MS));
+            core.guard(core::close);
+            requestFlush();
+        }
+    }
+
+    /** Ends the connection at once, and has the protocol report this error. */
+    public void fail(ErrorCode code, String text) {
+        if (!core.hasEnded()) {
+            LOGGER.warn(
+                    "connection rejected or closed: protocol={} peer={} code={} reason={}",
+                    protocol,
+                    address,
+                    code.label(),
+                    text);
+            core.end(new CoreError(code, text));
+        }
+    }
+
+    /** Like {@link #fail}, but frees the socket and its buffers at once. */
+    void evict(CoreError error) {
+        if (error.code() == ErrorCode.BROKER_CLOSING) {
+            core.end(error);
+        } else {
+            fail(error.code(), error.text());
+        }
+        budget.remove(this);
+        drop();
+    }
+
+    /** Bypasses the pipeline, whose handlers would wait for their goodbyes to be written. */
+    private void drop() {
+        channel.unsafe().close(channel.voidPromise());
+    }
+
+    /** Flushes before the event loop waits again. Needed only for writes that no input has caused. */
+    public void requestFlush() {
+        if (!isFlushRequested) {
+            isFlushRequested = EventLoops.execute(channel.eventLoop(), flush);
+        }
+    }
+
+    private void flush() {
+        core.flush();
+        isFlushRequested = false;
+        if (core.hasEnded()) {
+            return;
+        } else if (isInHandshake && core.isOpened() && !isClosing) {
+            isInHandshake = false;
+            setDeadline(0, null);
+            budget.onHandshakeComplete(this);
+        }
+        core.guard(handler::beforeFlush);
+        channel.flush();
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        budget.update(
+                this, handler.heldBytes() + core.heldBytes() + (unsent == null ? 0 : unsent.totalPendingWriteBytes()));
+        channel.config().setAutoRead(core.hasEnded() || !core.isCongested() && !handler.isCongested());
+    }
+
+    private void onEnded(CoreError error) {
+        heartbeats.stop();
+        try {
+            handler.onEnded(error);
+        } finally {
+            channel.config().setAutoRead(true);
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutDownOutput());
+            setDeadline(LINGER_MS, this::drop);
+            channel.closeFuture().addListener(closed -> {
+                setDeadline(0, null);
+                budget.remove(this);
+            });
+        }
+    }
+
+    private void shutDownOutput() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null) {
+            tls.closeOutbound();
+        } else if (channel.isActive()) {
+            ((DuplexChannel) channel).shutdownOutput();
+        }
+    }
+
+    private final class CoreOwner implements CoreConnection.Owner {
+        @Override
+        public GatewayClient client() {
+            return GatewaySocket.this.client();
+        }
+
+        @Override
+        public void requestFlush() {
+            GatewaySocket.this.requestFlush();
+        }
+
+        @Override
+        public long prefetchBytes() {
+            return budget.prefetchBytes();
+        }
+
+        @Override
+        public void onCoreEnded(CoreError error) {
+            onEnded(error);
+        }
+    }
+
+    /** Sees all traffic, before the protocol's handlers do. */
+    private final class TrafficHandler extends ChannelDuplexHandler {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object input) {
+            heartbeats.onRead();
+            if (isClosing || core.hasEnded()) {
+                ReferenceCountUtil.release(input);
+            } else {
+                context.fireChannelRead(input);
+                requestFlush();
+            }
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object output, ChannelPromise promise) {
+            heartbeats.onWrite();
+            context.write(output, promise);
+        }
+
+        /** A decoder that lacks input asks for more, even while reading is paused. */
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (channel.config().isAutoRead()) {
+                context.read();
+            }
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            if (channel.isWritable()) {
+                // Not from within the flush that made it writable.
+                core.execute(handler::onWritable);
+                requestFlush();
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            context.fireChannelInactive();
+            core.guard(handler::onInputEnded);
+        }
+    }
+
+    private final class FailureHandler extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
+            if (reason instanceof SSLException) {
+                fail(ErrorCode.TLS_FAILED, "TLS failed: cause=" + reason.getMessage());
+            } else if (reason instanceof IOException) {
+                // The client has reset its socket.
+                context.close();
+            } else if (!core.hasEnded()) {
+                core.onFailure(cause);
+            }
+        }
+    }
+}

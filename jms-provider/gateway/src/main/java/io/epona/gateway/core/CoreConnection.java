@@ -1,0 +1,343 @@
+package io.epona.gateway.core;
+
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.GatewayClient;
+import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+
+/**
+ * The connection to the core for one client of a gateway. Its link is opened with the first frame, so a socket costs
+ * the core nothing until its client logs in.
+ */
+public final class CoreConnection {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(CoreConnection.class);
+    private static final int MAX_IDLE_TRANSACTED_SESSIONS = 16;
+    private static final long MAX_BUFFERED_BYTES = 1024 * 1024;
+    private static final int MAX_PENDING_REQUESTS = 1_024;
+    private static final SecureRandom PRODUCER_IDS = new SecureRandom();
+    private static final CoreError LINK_CLOSED =
+            new CoreError(ErrorCode.BROKER_CLOSING, "the broker has closed the connection");
+
+    private final UUID id = UUID.randomUUID();
+    private final EventLoop loop;
+    private final GatewayHost host;
+    private final Owner owner;
+    private final CoreFrameWriter frames;
+    private final PendingRequests requests = new PendingRequests();
+    private final CoreLogin login;
+    private final CoreConsumers consumers;
+    private final CoreDestinations destinations;
+    private final Int2ObjectHashMap<CoreSession> sessions = new Int2ObjectHashMap<>();
+    private final Set<CoreTransaction> transactions = new LinkedHashSet<>();
+    private final List<CoreSession> idleTransactedSessions = new ArrayList<>();
+
+    private boolean isLinking;
+    private FrameLink link;
+    private Runnable onOpened;
+    private int maxMessageLength;
+    private int lastSession = CoreConsumers.SESSION;
+    private long bufferedBytes;
+    private long prefetchedBytes;
+    private volatile boolean hasEnded;
+
+    /** The client's socket. */
+    public interface Owner {
+        /** Describes the client to the core. */
+        GatewayClient client();
+
+        /** Asks for a call of {@link CoreConnection#flush} before the event loop waits again. */
+        void requestFlush();
+
+        /** How many bytes a consumer may fetch ahead of its client. */
+        long prefetchBytes();
+
+        /**
+         * The connection has ended, and the core requeues its unsettled deliveries. Called once.
+         *
+         * @param error null after an orderly close
+         */
+        void onCoreEnded(CoreError error);
+    }
+
+    /** Connects to nothing yet. */
+    public CoreConnection(EventLoop loop, GatewayHost host, PasswordKeys passwordKeys, Owner owner) {
+        this.loop = loop;
+        this.host = host;
+        this.owner = owner;
+        this.frames = new CoreFrameWriter(owner::requestFlush);
+        this.login = new CoreLogin(this, frames, host, passwordKeys);
+        this.consumers = new CoreConsumers(this, frames, requests);
+        this.destinations = new CoreDestinations(frames, requests);
+    }
+
+    /** For use before {@link #open}. */
+    public CoreLogin login() {
+        return login;
+    }
+
+    /**
+     * Opens the connection, after which the other requests may follow. If the core rejects it, the connection ends.
+     *
+     * @param clientId which no other connection may have; empty for none
+     * @param name what administrators see
+     */
+    public void open(String clientId, String name, Runnable task) {
+        if (Math.max(clientId.length(), name.length()) > Protocol.MAX_NAME_LENGTH) {
+            end(new CoreError(ErrorCode.PROTOCOL_VIOLATION, "client id too long: limit=" + Protocol.MAX_NAME_LENGTH));
+        } else {
+            onOpened = task;
+            frames.hello(id, clientId, name);
+        }
+    }
+
+    void onWelcome(int newMaxMessageLength) {
+        maxMessageLength = newMaxMessageLength;
+        onOpened.run();
+    }
+
+    /** Whether the core has accepted the connection. */
+    public boolean isOpened() {
+        return maxMessageLength > 0;
+    }
+
+    /** The longest encoded message that the core accepts; 0 until the connection is open. */
+    public int maxMessageLength() {
+        return maxMessageLength;
+    }
+
+    /** The error for a message of more than {@link #maxMessageLength}. */
+    public CoreError tooLong(long length) {
+        return new CoreError(
+                ErrorCode.MESSAGE_TOO_LONG, "message too long: length=" + length + " limit=" + maxMessageLength);
+    }
+
+    /** Opens consumers and browsers. */
+    public CoreConsumers consumers() {
+        return consumers;
+    }
+
+    /** Resolves addresses, and manages temporary destinations and durable subscriptions. */
+    public CoreDestinations destinations() {
+        return destinations;
+    }
+
+    /** Opens a session for sends outside transactions. It can be used at once. */
+    public CoreSession openSession() {
+        return openSession(false);
+    }
+
+    private CoreSession openSession(boolean isTransacted) {
+        CoreSession session = new CoreSession(this, frames, ++lastSession, isTransacted);
+        sessions.put(session.number(), session);
+        openSession(session.number(), session::onOpened);
+        return session;
+    }
+
+    void openSession(int number, Result<Long> credit) {
+        frames.openSession(requests.add(Long.class, credit), number, PRODUCER_IDS.nextLong() | 1);
+    }
+
+    void closeSession(CoreSession session, boolean isKnownToCore) {
+        if (sessions.remove(session.number()) != null && isKnownToCore) {
+            frames.closeSession(requests.add(Completion.IGNORED), session.number());
+        }
+    }
+
+    void withSession(long number, Consumer<CoreSession> action) {
+        CoreSession session = sessions.get((int) number);
+        if (session != null) {
+            action.accept(session);
+        }
+    }
+
+    /** Begins a transaction, which can be used at once. The end of the connection rolls it back. */
+    public CoreTransaction begin() {
+        int idle = idleTransactedSessions.size();
+        CoreSession session = idle == 0 ? openSession(true) : idleTransactedSessions.remove(idle - 1);
+        CoreTransaction transaction = new CoreTransaction(this, frames, requests, session);
+        transactions.add(transaction);
+        return transaction;
+    }
+
+    void onTransactionEnded(CoreTransaction transaction, CoreSession session) {
+        transactions.remove(transaction);
+        if (session.hasFailed() || idleTransactedSessions.size() == MAX_IDLE_TRANSACTED_SESSIONS) {
+            session.close();
+        } else {
+            idleTransactedSessions.add(session);
+        }
+    }
+
+    void loadIntoTransactions(CoreConsumer consumer) {
+        transactions.forEach(transaction -> transaction.load(consumer));
+    }
+
+    /**
+     * Ends the connection once the sends, commits and settlements that were made have completed, so that a client that
+     * does not wait for them loses none.
+     */
+    public void close() {
+        consumers.stopAll();
+        Optional<CoreTransaction> ending =
+                transactions.stream().filter(CoreTransaction::isEnding).findAny();
+        Optional<CoreSession> busy =
+                sessions.values().stream().filter(CoreSession::isBusy).findAny();
+        if (ending.isPresent()) {
+            ending.get().whenEnded(() -> execute(this::close));
+        } else if (busy.isPresent()) {
+            busy.get().whenIdle(() -> execute(this::close));
+        } else if (isOpened()) {
+            consumers.whenSettled(frames::disconnect);
+        } else {
+            end(null);
+        }
+    }
+
+    /**
+     * Ends the connection at once. The core still processes the frames that were written.
+     *
+     * @param error null if nothing went wrong
+     */
+    public void end(CoreError error) {
+        if (!hasEnded) {
+            hasEnded = true;
+            if (link != null) {
+                frames.flushTo(link);
+                link.close();
+            }
+            frames.discard();
+            owner.onCoreEnded(error);
+        }
+    }
+
+    /** Any thread. */
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Runs a task on the event loop, unless the connection has ended by then. Any thread. */
+    public void execute(Runnable task) {
+        EventLoops.execute(loop, () -> guard(task));
+    }
+
+    /** Runs a step unless the connection has ended. Whatever it throws ends this connection, and no other. */
+    public void guard(Runnable step) {
+        try {
+            if (!hasEnded) {
+                step.run();
+            }
+        } catch (Throwable e) {
+            onFailure(e);
+        }
+    }
+
+    /** Logs an unexpected exception, and ends the connection. */
+    public void onFailure(Throwable cause) {
+        LOGGER.error(
+                "gateway connection failed: peer={} cause={}", owner.client().address(), cause.toString(), cause);
+        end(new CoreError(ErrorCode.INTERNAL_ERROR, "internal error, see the broker's log"));
+    }
+
+    /** Passes on the deliveries that have arrived, and sends the buffered frames to the core. */
+    public void flush() {
+        guard(consumers::beforeFlush);
+        if (hasEnded) {
+            frames.discard();
+        } else if (link != null) {
+            frames.flushTo(link);
+        } else if (!isLinking && frames.length() > 0) {
+            isLinking = true;
+            try {
+                host.connect(owner.client(), new Transports.Endpoint(loop, LinkListener::new));
+            } catch (RejectedExecutionException e) {
+                end(LINK_CLOSED);
+            }
+        }
+    }
+
+    /** Whether so much is waiting for the core that nothing more should be read from the client. */
+    public boolean isCongested() {
+        return bufferedBytes > MAX_BUFFERED_BYTES
+                || requests.count() > MAX_PENDING_REQUESTS
+                || link != null && !link.isWritable();
+    }
+
+    /** The bytes of the messages that are on their way through this connection, in either direction. */
+    public long heldBytes() {
+        return hasEnded ? 0 : bufferedBytes + prefetchedBytes + (link == null ? 0 : link.backlogLength());
+    }
+
+    void addBuffered(long bytes) {
+        bufferedBytes += bytes;
+    }
+
+    void addPrefetched(long bytes) {
+        prefetchedBytes += bytes;
+    }
+
+    long prefetchBytes() {
+        return owner.prefetchBytes();
+    }
+
+    void requestFlush() {
+        owner.requestFlush();
+    }
+
+    UUID id() {
+        return id;
+    }
+
+    private final class LinkListener implements FrameListener {
+        private final CoreFrameReader reader = new CoreFrameReader(CoreConnection.this, requests);
+
+        LinkListener(FrameLink newLink) {
+            link = newLink;
+            if (hasEnded) {
+                link.close();
+            }
+            requestFlush();
+        }
+
+        @Override
+        public void onFrame(DirectBuffer buffer, int offset, int length) {
+            guard(() -> reader.read(buffer, offset, length));
+        }
+
+        @Override
+        public void onFramesEnd() {
+            requestFlush();
+        }
+
+        @Override
+        public void onMalformed(ErrorCode code, String reason) {
+            end(new CoreError(code, reason));
+        }
+
+        @Override
+        public void onWritabilityChanged() {
+            requestFlush();
+        }
+
+        @Override
+        public void onClosed() {
+            end(LINK_CLOSED);
+        }
+    }
+}

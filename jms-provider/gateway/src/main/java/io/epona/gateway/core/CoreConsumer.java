@@ -1,0 +1,188 @@
+package io.epona.gateway.core;
+
+import java.util.ArrayDeque;
+
+/**
+ * A consumer in the core. A client's credit is absolute and may shrink, whereas the core's only adds up. So the
+ * difference is granted, and a surplus is revoked with {@code Look}, after which what has arrived in excess is released.
+ */
+public final class CoreConsumer implements MessageSource {
+    private static final int MAX_GRANTED_MESSAGES = 16_384;
+
+    private final CoreConnection connection;
+    private final CoreFrameWriter frames;
+    private final PendingRequests requests;
+    private final int number;
+    private final Runnable onAvailable;
+    private final ArrayDeque<CoreDelivery> arrived = new ArrayDeque<>();
+
+    private boolean isOpen;
+    private boolean isClosed;
+    private long credit;
+    private long arrivedBytes;
+    private long lastPolledId;
+
+    // The core's credit, not counting deliveries that are on their way.
+    private long grantedMessages;
+    private long grantedBytes;
+
+    private boolean isLooking;
+    /** Whether the latest {@code Look} began after the credit was set, and has found nothing. */
+    private boolean isLookEmpty;
+    /** Null unless the client drains. */
+    private Runnable onDrained;
+
+    CoreConsumer(
+            CoreConnection connection,
+            CoreFrameWriter frames,
+            PendingRequests requests,
+            int number,
+            Runnable onAvailable) {
+        this.connection = connection;
+        this.frames = frames;
+        this.requests = requests;
+        this.number = number;
+        this.onAvailable = onAvailable;
+    }
+
+    int number() {
+        return number;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void onOpened(boolean isAccepted) {
+        isOpen = isAccepted;
+        if (isAccepted) {
+            connection.consumers().onChanged(this);
+        } else {
+            isClosed = true;
+            connection.consumers().remove(this);
+        }
+    }
+
+    @Override
+    public void setCredit(long messages) {
+        credit = messages;
+        drain(null);
+    }
+
+    @Override
+    public void drain(Runnable task) {
+        onDrained = task;
+        isLookEmpty = false;
+        connection.consumers().onChanged(this);
+    }
+
+    void onDelivery(CoreDelivery delivery, int storedLength) {
+        grantedMessages--;
+        grantedBytes -= storedLength;
+        isLookEmpty = false;
+        arrived.add(delivery);
+        count(delivery.message().length);
+        connection.consumers().onChanged(this);
+    }
+
+    private void count(long bytes) {
+        arrivedBytes += bytes;
+        connection.addPrefetched(bytes);
+    }
+
+    void notifyAvailable() {
+        if (credit > 0 && !arrived.isEmpty()) {
+            onAvailable.run();
+        }
+    }
+
+    @Override
+    public CoreDelivery poll() {
+        CoreDelivery delivery = credit > 0 ? arrived.poll() : null;
+        if (delivery != null) {
+            credit--;
+            lastPolledId = delivery.id();
+            count(-delivery.message().length);
+            connection.consumers().onChanged(this);
+        }
+        return delivery;
+    }
+
+    void reconcileCredit() {
+        if (!isOpen || isClosed || isLooking) {
+            return;
+        } else if (grantedMessages > 0 && arrived.size() + grantedMessages > credit) {
+            look();
+            isLookEmpty = false;
+            return;
+        }
+        // No delivery is on its way now, so none can overtake those that are released.
+        while (arrived.size() > credit) {
+            CoreDelivery surplus = arrived.removeLast();
+            count(-surplus.message().length);
+            settle(surplus.id(), Settlement.RELEASE);
+        }
+        if (onDrained == null) {
+            grant();
+        } else if (credit == 0 || arrived.isEmpty() && isLookEmpty) {
+            Runnable task = onDrained;
+            onDrained = null;
+            credit = 0;
+            task.run();
+        } else if (arrived.isEmpty()) {
+            // One Look may end early, at the byte credit.
+            grant();
+            look();
+        }
+    }
+
+    private void grant() {
+        long window = connection.prefetchBytes();
+        long messages = Math.max(0, Math.min(credit, MAX_GRANTED_MESSAGES) - arrived.size() - grantedMessages);
+        long bytes = Math.max(0, window - arrivedBytes - grantedBytes);
+        if (messages > 0 || grantedMessages > 0 && bytes > window / 4) {
+            grantedMessages += messages;
+            grantedBytes += bytes;
+            frames.consumerCredit(number, messages, bytes);
+        }
+    }
+
+    private void look() {
+        isLooking = true;
+        isLookEmpty = true;
+        int request = requests.add(error -> {
+            isLooking = false;
+            grantedMessages = 0;
+            grantedBytes = 0;
+            connection.consumers().onChanged(this);
+        });
+        frames.look(request, number);
+    }
+
+    @Override
+    public void settle(long deliveryId, Settlement settlement) {
+        frames.settle(number, deliveryId, deliveryId, settlement);
+    }
+
+    @Override
+    public void close(Settlement unsettled, Completion onClosed) {
+        if (isClosed) {
+            onClosed.done(null);
+            return;
+        }
+        connection.loadIntoTransactions(this);
+        stop(error -> connection.consumers().whenSettled(() -> onClosed.done(error)));
+        if (lastPolledId > 0) {
+            frames.settle(number, 1, lastPolledId, unsettled);
+        }
+    }
+
+    /** Ends the deliveries, and requeues those that were not polled. */
+    void stop(Completion onStopped) {
+        isClosed = true;
+        arrived.clear();
+        count(-arrivedBytes);
+        connection.consumers().remove(this);
+        frames.closeConsumer(requests.add(onStopped), number, lastPolledId);
+    }
+}

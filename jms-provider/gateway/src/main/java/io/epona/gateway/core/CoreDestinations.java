@@ -1,0 +1,103 @@
+package io.epona.gateway.core;
+
+import io.epona.gateway.message.Address;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.DestinationKind;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+
+/** A connection's requests about destinations and durable subscriptions. */
+public final class CoreDestinations {
+    private static final int MAX_RESOLVED_NAMES = 64;
+
+    private final CoreFrameWriter frames;
+    private final PendingRequests requests;
+    /** What the names of the latest messages without a destination kind stand for. */
+    private final Map<String, DestinationKind> resolvedKinds = new HashMap<>();
+
+    /** The only row of a report; without cells if there is none. */
+    record ReportRow(Map<String, String> cells) {}
+
+    CoreDestinations(CoreFrameWriter frames, PendingRequests requests) {
+        this.frames = frames;
+        this.requests = requests;
+    }
+
+    /** Finds the kind of an address that has none: an existing queue, else an existing topic, else a new queue. */
+    public void resolve(Address address, Result<Address> result) {
+        if (address.kind() == DestinationKind.NONE) {
+            check(address, false, result);
+        } else {
+            result.done(address, null);
+        }
+    }
+
+    /** Resolves an address, and checks that the client may send to it. */
+    public void checkTarget(Address address, Result<Address> result) {
+        check(address, true, result);
+    }
+
+    private void check(Address address, boolean sends, Result<Address> result) {
+        int request = requests.add(
+                DestinationKind.class,
+                (kind, error) -> result.done(error == null ? new Address(kind, address.name()) : null, error));
+        frames.checkDestination(request, address, sends);
+    }
+
+    /** Returns the kind that {@link #resolveForSends} has found; null if there is none. */
+    DestinationKind resolvedKind(String name) {
+        return resolvedKinds.get(name);
+    }
+
+    void resolveForSends(String name, Result<Address> result) {
+        checkTarget(new Address(DestinationKind.NONE, name), (address, error) -> {
+            if (error == null) {
+                if (resolvedKinds.size() == MAX_RESOLVED_NAMES) {
+                    resolvedKinds.clear();
+                }
+                resolvedKinds.put(name, address.kind());
+            }
+            result.done(address, error);
+        });
+    }
+
+    /** Creates a temporary queue or topic, which lasts as long as the connection at most. */
+    public void createTemporary(DestinationKind kind, Result<Address> result) {
+        Address address = new Address(kind, Protocol.TEMPORARY_PREFIX + UUID.randomUUID());
+        frames.createTemporary(requests.add(error -> result.done(error == null ? address : null, error)), address);
+    }
+
+    /** Deletes one of the connection's temporary destinations. */
+    public void deleteTemporary(Address address, Completion completion) {
+        frames.deleteTemporary(requests.add(completion), address);
+    }
+
+    /** Looks up the definition of a durable subscription. */
+    public void findSubscription(String clientId, String name, Result<ConsumerSpec> result) {
+        int request = requests.add(ReportRow.class, (row, error) -> {
+            if (error != null) {
+                result.done(null, error);
+            } else if (row.cells().isEmpty()) {
+                result.done(null, new CoreError(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: name=" + name));
+            } else {
+                result.done(subscription(clientId, name, row.cells()), null);
+            }
+        });
+        frames.inspect(request, "subscription", clientId + "\n" + name);
+    }
+
+    private static ConsumerSpec subscription(String clientId, String name, Map<String, String> cells) {
+        return new ConsumerSpec(
+                new Address(DestinationKind.TOPIC, cells.get("topic").replaceFirst("^topic://", "")),
+                cells.get("selector"),
+                "1".equals(cells.get("noLocal")),
+                new ConsumerSpec.Subscription(clientId, name, true, "1".equals(cells.get("shared"))));
+    }
+
+    /** Deletes a durable subscription that has no consumer. */
+    public void unsubscribe(String clientId, String name, Completion completion) {
+        frames.unsubscribe(requests.add(completion), clientId, name);
+    }
+}

@@ -1,0 +1,100 @@
+package io.epona.gateway.core;
+
+import io.epona.protocol.DirectoryLoginRequest;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.LoginMechanism;
+import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.scram.ScramClient;
+import io.epona.protocol.scram.ScramException;
+import java.util.function.Consumer;
+
+/**
+ * Authenticates a client with the core, before its connection is opened. A failed login ends the connection. A client
+ * that skips this is anonymous, or identified by its certificate.
+ */
+public final class CoreLogin {
+    private final CoreConnection connection;
+    private final CoreFrameWriter frames;
+    private final GatewayHost host;
+    private final PasswordKeys passwordKeys;
+    private Consumer<String> onResponse;
+
+    CoreLogin(CoreConnection connection, CoreFrameWriter frames, GatewayHost host, PasswordKeys passwordKeys) {
+        this.connection = connection;
+        this.frames = frames;
+        this.host = host;
+        this.passwordKeys = passwordKeys;
+    }
+
+    /**
+     * Logs in with a password, or with a token if the user is empty. A broker without users ignores both, because many
+     * clients send a default such as {@code guest}.
+     */
+    public void withPassword(String user, String password, Runnable onAuthenticated) {
+        if (!host.hasUsers()) {
+            onAuthenticated.run();
+            return;
+        } else if (password.length() > DirectoryLoginRequest.MAX_SECRET_LENGTH) {
+            connection.end(refusal("password or token too long: limit=" + DirectoryLoginRequest.MAX_SECRET_LENGTH));
+            return;
+        }
+        LoginMechanism mechanism = host.mechanismFor(user);
+        if (mechanism == LoginMechanism.SCRAM) {
+            ScramClient scram = new ScramClient(user);
+            scramFirst(
+                    scram.first(),
+                    challenge ->
+                            passwordKeys.executor().execute(() -> prove(scram, challenge, password, onAuthenticated)));
+        } else {
+            onResponse = challenge -> sendSecret(password, onAuthenticated);
+            frames.authenticate(new DirectoryLoginRequest(mechanism, connection.id(), user).text());
+        }
+    }
+
+    /** On the thread of {@link PasswordKeys}. */
+    private void prove(ScramClient scram, String challenge, String password, Runnable onAuthenticated) {
+        if (connection.hasEnded()) {
+            return;
+        }
+        try {
+            String proof = scram.proof(challenge, (salt, iterations) -> passwordKeys.keys(password, salt, iterations));
+            connection.execute(() -> scramFinal(proof, serverFinal -> onAuthenticated.run()));
+        } catch (ScramException e) {
+            connection.execute(() -> connection.end(refusal(e.getMessage())));
+        }
+    }
+
+    private void sendSecret(String secret, Runnable onAuthenticated) {
+        onResponse = serverFinal -> onAuthenticated.run();
+        if (!secret.isEmpty()) {
+            frames.proof(secret);
+        }
+        frames.proof("");
+    }
+
+    /** Relays the first message of SCRAM-SHA-256, and passes on the core's challenge. */
+    public void scramFirst(String clientFirst, Consumer<String> onChallenge) {
+        if (DirectoryLoginRequest.parse(clientFirst).isPresent()) {
+            connection.end(refusal("not SCRAM-SHA-256"));
+        } else {
+            onResponse = onChallenge;
+            frames.authenticate(clientFirst);
+        }
+    }
+
+    /** Relays the client's proof, and passes on the core's signature if it is right. */
+    public void scramFinal(String clientFinal, Consumer<String> onAuthenticated) {
+        onResponse = onAuthenticated;
+        frames.proof(clientFinal);
+    }
+
+    void onResponse(String text) {
+        Consumer<String> next = onResponse;
+        onResponse = null;
+        next.accept(text);
+    }
+
+    private static CoreError refusal(String text) {
+        return new CoreError(ErrorCode.AUTHENTICATION_FAILED, text);
+    }
+}

@@ -1,0 +1,224 @@
+package io.epona.gateway.core;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.MessageDecoder;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sends messages in order, within the core's credit. Those beyond it wait here. A full destination stalls all later
+ * sends of its session, so independent producers each have their own.
+ */
+public final class CoreSession {
+    private final CoreConnection connection;
+    private final CoreFrameWriter frames;
+    private final int number;
+    private final boolean isTransacted;
+    private final ArrayDeque<Operation> waiting = new ArrayDeque<>();
+    /** The completions of the sequences after {@link #settledSequence}. */
+    private final ArrayDeque<Completion> unconfirmed = new ArrayDeque<>();
+
+    private final Map<Long, CoreError> rejections = new HashMap<>();
+    private final List<Runnable> onIdle = new ArrayList<>();
+    private final NioBuffer view = new NioBuffer();
+
+    private boolean isOpen;
+    /** Null unless the core has rejected the session. */
+    private CoreError failure;
+
+    private boolean isResolving;
+    private boolean isProcessing;
+    private long credit;
+    private long settledSequence;
+    private long confirmedSequence;
+    private long transactedSends;
+
+    /** A send or, without a message, a step that is to follow the sends before it. */
+    private record Operation(byte[] message, Completion completion) {}
+
+    CoreSession(CoreConnection connection, CoreFrameWriter frames, int number, boolean isTransacted) {
+        this.connection = connection;
+        this.frames = frames;
+        this.number = number;
+        this.isTransacted = isTransacted;
+    }
+
+    int number() {
+        return number;
+    }
+
+    void onOpened(Long creditBytes, CoreError error) {
+        isOpen = true;
+        failure = error;
+        onCredit(error == null ? creditBytes : 0);
+    }
+
+    /**
+     * Sends an encoded message, and completes once the core has confirmed or rejected it. A confirmed persistent message
+     * is durable. If its destination has no kind, that is resolved and written into the array.
+     */
+    public void send(byte[] message, Completion completion) {
+        connection.addBuffered(message.length);
+        waiting.add(new Operation(message, completion));
+        process();
+    }
+
+    /** Runs a step once the earlier sends have gone to the core; with an error if the core has rejected the session. */
+    void afterWaiting(Completion step) {
+        waiting.add(new Operation(null, step));
+        process();
+    }
+
+    /** Runs a task once no send is waiting or unconfirmed. */
+    public void whenIdle(Runnable task) {
+        onIdle.add(task);
+        process();
+    }
+
+    /** Drops the sends that have not gone to the core yet, without completing them. */
+    public void discardWaiting() {
+        while (waiting.size() > (isResolving ? 1 : 0)) {
+            release(waiting.removeLast());
+        }
+    }
+
+    /** Closes the session once its sends have completed. */
+    public void close() {
+        whenIdle(() -> connection.closeSession(this, failure == null));
+    }
+
+    /** Whether a send outside a transaction has yet to complete. */
+    boolean isBusy() {
+        return !isTransacted && !(waiting.isEmpty() && unconfirmed.isEmpty());
+    }
+
+    boolean hasFailed() {
+        return failure != null;
+    }
+
+    private void process() {
+        if (isProcessing) {
+            // A completion has called this session.
+            return;
+        }
+        isProcessing = true;
+        while (isOpen && !isResolving && !connection.hasEnded()) {
+            Operation next = waiting.peek();
+            if (next == null && unconfirmed.isEmpty() && !onIdle.isEmpty()) {
+                onIdle.remove(0).run();
+            } else if (next == null || !tryProcess(next)) {
+                break;
+            }
+        }
+        isProcessing = false;
+    }
+
+    private boolean tryProcess(Operation next) {
+        byte[] message = next.message();
+        if (message == null || failure != null) {
+            takeFirst().done(failure);
+        } else if (message.length > connection.maxMessageLength()) {
+            takeFirst().done(connection.tooLong(message.length));
+        } else if (credit <= 0 || !hasKind(message)) {
+            return false;
+        } else if (isTransacted) {
+            credit -= message.length;
+            frames.send(number, true, ++transactedSends, view);
+            takeFirst().done(null);
+        } else {
+            credit -= message.length;
+            unconfirmed.add(takeFirst());
+            frames.send(number, false, settledSequence + unconfirmed.size(), view);
+        }
+        return true;
+    }
+
+    private Completion takeFirst() {
+        return release(waiting.remove());
+    }
+
+    private Completion release(Operation operation) {
+        if (operation.message() != null) {
+            connection.addBuffered(-operation.message().length);
+        }
+        return operation.completion();
+    }
+
+    /** Whether the message's destination has a kind. If it is not known, the core is asked. */
+    private boolean hasKind(byte[] message) {
+        view.wrap(message);
+        int offset = Protocol.HEADER_LENGTH + MessageDecoder.destinationKindEncodingOffset();
+        if (message[offset] != DestinationKind.NONE.value()) {
+            return true;
+        }
+        String name = new MessageDecoder()
+                .wrapAndApplyHeader(view, 0, new MessageHeaderDecoder())
+                .destination();
+        DestinationKind kind = connection.destinations().resolvedKind(name);
+        if (kind != null) {
+            message[offset] = (byte) kind.value();
+            return true;
+        }
+        isResolving = true;
+        connection.destinations().resolveForSends(name, (address, error) -> {
+            isResolving = false;
+            if (error == null) {
+                message[offset] = (byte) address.kind().value();
+            } else {
+                takeFirst().done(error);
+            }
+            process();
+        });
+        return false;
+    }
+
+    /** Commits the transacted sends, none of which may be waiting, together with the deliveries of these consumers. */
+    void commit(List<CoreTransaction.LoadedConsumer> consumers, Completion completion) {
+        unconfirmed.add(completion);
+        frames.commit(number, settledSequence + unconfirmed.size(), transactedSends, consumers);
+        transactedSends = 0;
+    }
+
+    /** Discards the transacted sends, and redelivers the deliveries of these consumers. */
+    void recover(int request, List<CoreTransaction.LoadedConsumer> consumers) {
+        frames.recover(request, number, consumers);
+        transactedSends = 0;
+    }
+
+    void onCredit(long bytes) {
+        credit += bytes;
+        process();
+    }
+
+    void onConfirmed(long sequence) {
+        confirmedSequence = Math.max(confirmedSequence, sequence);
+        completeSettled();
+    }
+
+    void onRejected(long sequence, CoreError error) {
+        // Sequence 0 is a warning for clients that send without sequences.
+        if (sequence > settledSequence) {
+            rejections.put(sequence, error);
+            completeSettled();
+        }
+    }
+
+    /** Completes sends in order, although a rejection may overtake the confirmations of earlier ones. */
+    private void completeSettled() {
+        while (!unconfirmed.isEmpty() && !connection.hasEnded()) {
+            CoreError error = rejections.isEmpty() ? null : rejections.remove(settledSequence + 1);
+            if (error == null && settledSequence >= confirmedSequence) {
+                break;
+            }
+            settledSequence++;
+            unconfirmed.remove().done(error);
+        }
+        process();
+    }
+}

@@ -1,0 +1,13 @@
+package io.epona.gateway.core;
+
+/** What becomes of a delivery. */
+public enum Settlement {
+    /** The message is removed. */
+    ACKNOWLEDGE,
+    /** It is requeued as if it had not been delivered. */
+    RELEASE,
+    /** It is requeued with a higher delivery count, after the redelivery delay, or dead-lettered at the limit. */
+    REDELIVER,
+    /** It is dead-lettered at once. */
+    DEAD_LETTER
+}
