@@ -20,6 +20,7 @@ import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
+import io.epona.broker.core.inbound.GatewayRequestDecoder;
 import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
@@ -61,6 +62,7 @@ import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.session.BrokerSessionFactory;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
+import io.epona.broker.session.DestinationCheckHandler;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.ShardConnections;
@@ -270,6 +272,7 @@ public final class BrokerCore {
                 new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
                 temporaryRequests,
                 responses,
+                new GatewayRequestDecoder(new DestinationCheckHandler(state.destinations(), responses)),
                 new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, loop, responses)),
                 adminRequests(policies, responses));
     }

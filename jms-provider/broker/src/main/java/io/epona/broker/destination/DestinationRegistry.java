@@ -176,6 +176,12 @@ public final class DestinationRegistry {
 
     private void checkCreation(String name, boolean isQueue, DestinationAuthorizer authorizer)
             throws RequestRejectedException {
+        checkAutoCreation(name, isQueue);
+        authorizer.checkCreation(name, isQueue);
+    }
+
+    /** Rejects a missing destination that nobody's first use would create. */
+    public void checkAutoCreation(String name, boolean isQueue) throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (!isAutoCreated) {
             String kind = isQueue ? "queue" : "topic";
@@ -184,7 +190,6 @@ public final class DestinationRegistry {
                     "no such " + kind + ", and auto-creation is disabled: " + kind + "=" + name
                             + " setting=destinations.autoCreate");
         }
-        authorizer.checkCreation(name, isQueue);
     }
 
     public SendDestination target(String name, boolean isQueue, DestinationAuthorizer authorizer)
@@ -194,10 +199,7 @@ public final class DestinationRegistry {
         }
         SendDestination destination = sendDestinations.find(name, isQueue);
         if (destination == null) {
-            if (!isQueue && NamePattern.isPattern(name)) {
-                throw new RequestRejectedException(
-                        ErrorCode.INVALID_DESTINATION, "cannot send to a wildcard topic: topic=" + name);
-            }
+            DestinationNameValidator.checkNoWildcard(name, isQueue);
             destination = isQueue
                     ? sendDestinations.of(queue(name, authorizer))
                     : sendDestinations.of(topic(name, authorizer));

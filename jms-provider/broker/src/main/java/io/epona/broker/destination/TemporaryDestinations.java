@@ -76,16 +76,22 @@ public final class TemporaryDestinations {
 
     /** Resolves the destination of a send, creating it while its owner may still reconnect. */
     public OwnedTemporaryDestination require(String name, boolean isQueue) throws RequestRejectedException {
+        checkSend(name, isQueue);
         OwnedTemporaryDestination known = find(name, isQueue);
-        if (known == null && isAwaitingOwners && orphans.size() < ORPHAN_LIMIT && !ended.contains(name)) {
+        if (known == null) {
             known = add(name, isQueue);
             orphans.add(known);
         }
-        if (known == null) {
+        return known;
+    }
+
+    /** Rejects the names that {@link #require} rejects, and creates nothing. */
+    public void checkSend(String name, boolean isQueue) throws RequestRejectedException {
+        boolean mayBeAwaited = isAwaitingOwners && orphans.size() < ORPHAN_LIMIT && !ended.contains(name);
+        if (!mayBeAwaited && find(name, isQueue) == null) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "temporary destination does not exist: " + describe(name, isQueue));
         }
-        return known;
     }
 
     /** Rejects any client but the owner of a temporary destination. Other destinations have no owner. */

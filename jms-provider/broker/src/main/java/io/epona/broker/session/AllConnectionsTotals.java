@@ -40,6 +40,9 @@ final class AllConnectionsTotals {
     }
 
     private static Use use(User user, ClientSocket socket) {
+        if (socket.isGateway()) {
+            return Use.GATEWAY;
+        }
         return isAdministrator(user, socket) ? Use.ADMINISTRATOR : Use.CLIENT;
     }
 

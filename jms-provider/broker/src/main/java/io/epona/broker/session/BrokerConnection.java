@@ -2,7 +2,10 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.policy.DestinationNameValidator;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -20,6 +23,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The broker's side of a JMS connection, which outlives the successive sockets that carry it. Between two sockets the
@@ -40,6 +44,7 @@ public final class BrokerConnection {
     private final long sinceMs;
     private int protocolVersion;
     private boolean isResuming;
+    private String subscriptionScope;
 
     /** Creates a session of a connection. */
     @FunctionalInterface
@@ -65,6 +70,7 @@ public final class BrokerConnection {
         this.consumedQueues = consumedQueues;
         this.totals = totals;
         this.sessionFactory = sessionFactory;
+        this.subscriptionScope = sender.clientId();
         this.consumers = new ConsumerRegistry(this, totals, consumedQueues);
     }
 
@@ -176,13 +182,22 @@ public final class BrokerConnection {
         User former = authorizer.user();
         boolean mayStillSend = authorizer.change(now);
         sessions.values().forEach(session -> session.sendPipeline().onPermissionsChanged());
-        if (consumers.dropAll(queue -> !authorizer.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue)))) {
+        if (revokeConsumers(queue -> !authorizer.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue)))) {
             return "receive permission was revoked: user=" + authorizer.userName();
         }
         if (!mayStillSend) {
             return "send permission was revoked: user=" + authorizer.userName();
         }
         return former == null || now.hasPasswordOf(former) ? null : "password was changed: user=" + now.name();
+    }
+
+    /**
+     * Closes the consumers of the matching queues, which the client may no longer read.
+     *
+     * @return see {@link ConsumerRegistry#dropAll}
+     */
+    boolean revokeConsumers(Predicate<MessageQueue> matches) {
+        return consumers.dropAll(matches, isGateway() ? RequeueReason.LOST : RequeueReason.UNSEEN);
     }
 
     /** Returns the identity of the sender of this connection's messages. */
@@ -197,6 +212,28 @@ public final class BrokerConnection {
     /** Returns the JMS client id; empty if there is none. */
     String clientId() {
         return sender.clientId();
+    }
+
+    /** Whether a gateway serves the client. Such a connection ends with its only socket. */
+    boolean isGateway() {
+        return socket.isGateway();
+    }
+
+    /** Sets the client id to which the subscription names of later requests belong; empty for none. */
+    public void setSubscriptionScope(String clientId) {
+        if (!isGateway()) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "only a gateway may set the subscription scope");
+        }
+        subscriptionScope = clientId;
+    }
+
+    /** Returns the key of the subscription that a request names. */
+    SubscriptionKey subscriptionKey(String name) throws RequestRejectedException {
+        if (!subscriptionScope.isEmpty() && !subscriptionScope.equals(clientId())) {
+            DestinationNameValidator.check(subscriptionScope);
+        }
+        return new SubscriptionKey(subscriptionScope, name);
     }
 
     /** Returns the name used in log lines. */
@@ -310,14 +347,14 @@ public final class BrokerConnection {
      * Closes all sessions, which requeues all unacknowledged messages.
      *
      * @param isOrderly whether the client closed the connection itself. If not, it may still resume, so its producers
-     *     are retained
+     *     are retained. A gateway's client never resumes, and may have seen its messages in either case
      */
     void close(boolean isOrderly) {
         socket.detach();
         consumedQueues.onConnectionClosing(isOrderly);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            releaseSession(session, isOrderly ? RequeueReason.UNSEEN : RequeueReason.LOST);
-            if (isOrderly) {
+            releaseSession(session, isOrderly && !isGateway() ? RequeueReason.UNSEEN : RequeueReason.LOST);
+            if (isOrderly || isGateway()) {
                 session.forgetProducer();
             }
         }

@@ -215,11 +215,16 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public void checkCreation(String name, boolean isQueue) throws RequestRejectedException {
+        requireCreate(name, isQueue);
+        checkRoomFor(ObjectSizeEstimates.ofDestination(name));
+        audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
+    }
+
+    /** Rejects the request unless the client has the permission to create the destination. */
+    void requireCreate(String name, boolean isQueue) throws RequestRejectedException {
         if (access.users().hasRights()) {
             require(Permission.CREATE, isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
         }
-        checkRoomFor(ObjectSizeEstimates.ofDestination(name));
-        audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
     }
 
     /** Creates this shard's part of a destination for a consumer or browser. Its home shard checks whether it may be created. */

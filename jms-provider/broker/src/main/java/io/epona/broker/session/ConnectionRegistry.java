@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
@@ -29,6 +30,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.agrona.concurrent.EpochClock;
 
 /** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
@@ -55,6 +57,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
     private int lastNumber;
+    private int gatewayCount;
 
     public ConnectionRegistry(
             CoreSettings settings,
@@ -119,6 +122,10 @@ public final class ConnectionRegistry implements JournaledState {
                     "too many sockets for the open file limit or the heap: budget="
                             + socketUsage().socketBudget());
         }
+        if (known != null && (known.isGateway() || clientSocket.isGateway())
+                || isResuming && clientSocket.isGateway()) {
+            throw new RequestRejectedException(ErrorCode.PROTOCOL_VIOLATION, "a gateway's connection cannot resume");
+        }
         if (known != null && !isResuming && !known.sessions().isEmpty()) {
             // 1. The client's first Hello is delayed. 2. It connects again, and works. 3. The first Hello arrives.
             throw new RequestRejectedException(ErrorCode.TAKEN_OVER, "the same client has connected again");
@@ -128,10 +135,11 @@ public final class ConnectionRegistry implements JournaledState {
             known = null;
         }
         if (known == null) {
-            checkRoom();
+            checkRoom(clientSocket.isGateway());
             totals.admitConnection(user, clientSocket);
             freeClientId(clientId);
-            BrokerConnection connection = newConnection(user, id, clientId);
+            BrokerConnection connection = newConnection(user, id, clientId, clientSocket.gatewayProtocol());
+            gatewayCount += connection.isGateway() ? 1 : 0;
             byId.put(id, connection);
             byNumber.put(connection.number(), connection);
             if (!clientId.isEmpty()) {
@@ -155,24 +163,26 @@ public final class ConnectionRegistry implements JournaledState {
         return connection == null ? null : connection.user();
     }
 
-    private BrokerConnection newConnection(User user, ConnectionId id, String clientId) {
-        CurrentConnectionSocket socket = new CurrentConnectionSocket();
+    private BrokerConnection newConnection(User user, ConnectionId id, String clientId, String gatewayProtocol) {
+        CurrentConnectionSocket socket = new CurrentConnectionSocket(gatewayProtocol);
         return new BrokerConnection(
                 ++lastNumber,
                 clock.time(),
                 new SendingConnectionIdentity(id, clientId),
                 socket,
                 new ConnectionAuthorizer(access, heap, new ShardAccess(destinations.policies()), user, socket::address),
-                new ConsumedQueueRecorder(id, effects, destinations),
+                new ConsumedQueueRecorder(id, !socket.isGateway(), effects, destinations),
                 totals,
                 sessionFactory);
     }
 
-    private void checkRoom() throws RequestRejectedException {
+    /** The gateways' connections are counted apart, so that they cannot lock out JMS clients and administrators. */
+    private void checkRoom(boolean isGateway) throws RequestRejectedException {
         int limit = settings.limits().connections();
-        if (byId.size() >= limit) {
+        int count = isGateway ? gatewayCount : byId.size() - gatewayCount;
+        if (count >= limit) {
             throw new RequestRejectedException(
-                    ErrorCode.TOO_MANY_CONNECTIONS, "too many connections: count=" + byId.size() + " limit=" + limit);
+                    ErrorCode.TOO_MANY_CONNECTIONS, "too many connections: count=" + count + " limit=" + limit);
         }
     }
 
@@ -199,11 +209,27 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /** Reports the reason to the client and closes its socket; does nothing while the connection is detached. */
-    void disconnect(BrokerConnection connection, ErrorCode code, String reason) {
+    private void disconnect(BrokerConnection connection, ErrorCode code, String reason) {
         connection.write(clientSocket -> {
             frames.disconnect(clientSocket, code, reason);
             clientSocket.close();
         });
+    }
+
+    /**
+     * Disconnects a client that has lost consumers or permissions. One that cannot resume is closed in the next duty cycle:
+     * requeuing its messages now could dead-letter them to a queue that the caller is deleting.
+     */
+    void interrupt(BrokerConnection connection, ErrorCode code, String reason) {
+        disconnect(connection, code, reason);
+        if (connection.isGateway()) {
+            connection.detach();
+            loop.schedule(0, () -> {
+                if (byId.get(connection.id()) == connection) {
+                    closeAndRemove(connection, false);
+                }
+            });
+        }
     }
 
     /** Closes a connection whose socket has ended or, if the client may resume, detaches it for the grace period. */
@@ -212,7 +238,7 @@ public final class ConnectionRegistry implements JournaledState {
             return;
         }
         connection.detach();
-        if (ending != ConnectionEnding.RESUMABLE) {
+        if (ending != ConnectionEnding.RESUMABLE || connection.isGateway()) {
             closeAndRemove(connection, ending == ConnectionEnding.CLOSED);
             return;
         }
@@ -237,7 +263,9 @@ public final class ConnectionRegistry implements JournaledState {
         dropPreviousSocket(connection);
         connection.close(isOrderly);
         temporaryRequests.deleteAllOf(connection);
-        byId.remove(connection.id(), connection);
+        if (byId.remove(connection.id(), connection) && connection.isGateway()) {
+            gatewayCount--;
+        }
         byNumber.remove(connection.number(), connection);
         byClientId.remove(connection.clientId(), connection);
     }
@@ -275,11 +303,12 @@ public final class ConnectionRegistry implements JournaledState {
     /** Adds the connections, sessions and consumers to a heap census. */
     public void count(HeapBudget.Tally tally) {
         for (BrokerConnection connection : byId.values()) {
-            tally.addClient(ObjectSizeEstimates.CONNECTION
+            LongConsumer add = connection.isGateway() ? tally::addGateway : tally::addClient;
+            add.accept(ObjectSizeEstimates.CONNECTION
                     + ObjectSizeEstimates.ofName(connection.clientId())
                     + (long) ObjectSizeEstimates.SESSION * connection.sessions().size());
             for (BrokerConsumer consumer : connection.consumers().all()) {
-                tally.addClient(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(consumer.selector()));
+                add.accept(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(consumer.selector()));
             }
         }
     }
@@ -327,8 +356,8 @@ public final class ConnectionRegistry implements JournaledState {
      */
     public void dropConsumers(MessageQueue queue) {
         for (BrokerConnection connection : List.copyOf(byId.values())) {
-            if (connection.consumers().dropAll(each -> each == queue)) {
-                disconnect(connection, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
+            if (connection.consumers().dropAll(each -> each == queue, RequeueReason.UNSEEN)) {
+                interrupt(connection, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
             }
         }
     }
@@ -342,7 +371,7 @@ public final class ConnectionRegistry implements JournaledState {
         for (BrokerConnection connection : List.copyOf(byId.values())) {
             String reason = connection.onUsersChanged(access.users());
             if (reason != null) {
-                disconnect(connection, ErrorCode.NOT_AUTHORIZED, reason);
+                interrupt(connection, ErrorCode.NOT_AUTHORIZED, reason);
             }
         }
     }
@@ -370,6 +399,10 @@ public final class ConnectionRegistry implements JournaledState {
     public void closeAll(ErrorCode code, String reason) {
         for (BrokerConnection connection : byId.values()) {
             disconnect(connection, code, reason);
+            if (connection.isGateway()) {
+                // The end of its socket must not write to the journal of a stopped broker.
+                connection.detach();
+            }
         }
     }
 

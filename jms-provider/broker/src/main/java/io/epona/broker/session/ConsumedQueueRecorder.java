@@ -17,6 +17,9 @@ public final class ConsumedQueueRecorder {
     private static final long NOWHERE = -1;
 
     private final ConnectionId id;
+    /** Nothing is recorded for a connection that cannot resume, so that no restart waits for it. */
+    private final boolean isResumable;
+
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
 
@@ -32,8 +35,10 @@ public final class ConsumedQueueRecorder {
     /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
 
-    ConsumedQueueRecorder(ConnectionId id, JournalEffectWriter effects, DestinationRegistry destinations) {
+    ConsumedQueueRecorder(
+            ConnectionId id, boolean isResumable, JournalEffectWriter effects, DestinationRegistry destinations) {
         this.id = id;
+        this.isResumable = isResumable;
         this.effects = effects;
         this.destinations = destinations;
     }
@@ -92,6 +97,9 @@ public final class ConsumedQueueRecorder {
     }
 
     private void recordAttachment(long queue, boolean isNew) {
+        if (!isResumable) {
+            return;
+        }
         if (isNew) {
             effects.consumersAttached(id, (int) queue);
         }

@@ -127,13 +127,13 @@ public final class ConsumerRegistry {
      *
      * @return whether the client believes any of these consumers to be open
      */
-    boolean dropAll(Predicate<MessageQueue> matches) {
+    boolean dropAll(Predicate<MessageQueue> matches, RequeueReason reason) {
         boolean wasOpen = false;
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             if (matches.test(consumer.queue())) {
                 wasOpen |= !consumer.isClosed();
                 close(consumer, Long.MAX_VALUE);
-                consumer.requeueAll(RequeueReason.UNSEEN);
+                consumer.requeueAll(reason);
                 removeIfSettled(consumer);
             }
         }

@@ -305,7 +305,7 @@ public final class ConsumerRequestHandler {
         }
         Topic topic = topic(connection, request.destination());
         if (kind.isShared()) {
-            SubscriptionKey key = new SubscriptionKey(connection.clientId(), request.subscription());
+            SubscriptionKey key = connection.subscriptionKey(request.subscription());
             return BrokerConsumer.ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
         }
         MessageHistoryReader history = catchUp.openHistory(topic, selector, kind.from());
@@ -394,7 +394,7 @@ public final class ConsumerRequestHandler {
 
     /** Deletes a durable subscription, shared or unshared. */
     public void unsubscribe(BrokerConnection connection, String name) throws RequestRejectedException {
-        SubscriptionKey key = new SubscriptionKey(connection.clientId(), name);
+        SubscriptionKey key = connection.subscriptionKey(name);
         DurableSubscription known = destinations.subscription(key);
         if (known == null) {
             throw new RequestRejectedException(
@@ -430,12 +430,13 @@ public final class ConsumerRequestHandler {
     /** Only a shared subscription may lack a client id. */
     private static SubscriptionKey key(BrokerConnection connection, OpenRequest request)
             throws RequestRejectedException {
-        if (connection.clientId().isEmpty() && !request.kind().isShared()) {
+        SubscriptionKey key = connection.subscriptionKey(request.subscription());
+        if (key.clientId().isEmpty() && !request.kind().isShared()) {
             throw new RequestRejectedException(
                     ErrorCode.CLIENT_ID_REQUIRED,
                     "a durable subscription needs a client id, unless it is shared: subscription="
                             + request.subscription());
         }
-        return new SubscriptionKey(connection.clientId(), request.subscription());
+        return key;
     }
 }

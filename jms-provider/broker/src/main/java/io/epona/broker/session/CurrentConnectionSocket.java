@@ -9,6 +9,21 @@ final class CurrentConnectionSocket {
     private int generation;
     private String address = "";
     private String displayName = "";
+    private final String gatewayProtocol;
+
+    /** @param gatewayProtocol see {@link ClientSocket#gatewayProtocol} */
+    CurrentConnectionSocket(String gatewayProtocol) {
+        this.gatewayProtocol = gatewayProtocol;
+    }
+
+    boolean isGateway() {
+        return gatewayProtocol != null;
+    }
+
+    /** Returns the name of the protocol that the client speaks. */
+    String protocol() {
+        return isGateway() ? gatewayProtocol : "epona";
+    }
 
     void attach(ClientSocket newPeer, String newDisplayName) {
         clientSocket = newPeer;

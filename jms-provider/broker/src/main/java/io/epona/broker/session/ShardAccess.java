@@ -118,6 +118,16 @@ public final class ShardAccess {
         }
     }
 
+    /** Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the message. */
+    void checkSend(String name, boolean isQueue) throws RequestRejectedException {
+        if (!isRouting && shards.map() != null) {
+            int owners = shards.map().ruleFor(name, isQueue).shards();
+            if (owners != ShardSets.of(shards.shard())) {
+                throw notWhole(name, owners);
+            }
+        }
+    }
+
     /** Whether the client would see all messages of a destination. */
     boolean mayRead(String name, boolean isQueue) {
         return isRouting || shards.map() == null || shardsWithMessages(name, isQueue) == ShardSets.of(shards.shard());

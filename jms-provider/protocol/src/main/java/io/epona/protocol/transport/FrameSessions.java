@@ -21,6 +21,7 @@ import io.epona.protocol.wire.DeliveryBatchDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.EndBranchDecoder;
 import io.epona.protocol.wire.ExpiredDecoder;
+import io.epona.protocol.wire.FailDeliveriesDecoder;
 import io.epona.protocol.wire.GiveBackDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.HeldMoreDecoder;
@@ -171,6 +172,7 @@ public final class FrameSessions {
             case ConsumerCreditDecoder.TEMPLATE_ID -> ConsumerCreditDecoder.consumerEncodingOffset();
             case LookDecoder.TEMPLATE_ID -> LookDecoder.consumerEncodingOffset();
             case GiveBackDecoder.TEMPLATE_ID -> GiveBackDecoder.consumerEncodingOffset();
+            case FailDeliveriesDecoder.TEMPLATE_ID -> FailDeliveriesDecoder.consumerEncodingOffset();
             case ExpiredDecoder.TEMPLATE_ID -> ExpiredDecoder.consumerEncodingOffset();
             default -> ABSENT;
         };

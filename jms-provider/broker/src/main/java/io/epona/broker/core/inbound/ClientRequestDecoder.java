@@ -54,6 +54,7 @@ public final class ClientRequestDecoder {
     private final ConsumerRequestHandler consumerRequests;
     private final QueueBrowseHandler browseHandler;
     private final TemporaryDestinationHandler temporaryRequests;
+    private final GatewayRequestDecoder gatewayRequests;
     private final ServerSessionTransferHandler loadHandler;
     private final XaRequestDecoder xaRequests;
     private final AdminRequestDecoder adminRequests;
@@ -85,6 +86,7 @@ public final class ClientRequestDecoder {
             QueueBrowseHandler browseHandler,
             TemporaryDestinationHandler temporaryRequests,
             ResponseSender responses,
+            GatewayRequestDecoder gatewayRequests,
             XaRequestDecoder xaRequests,
             AdminRequestDecoder adminRequests) {
         this.responses = responses;
@@ -92,6 +94,7 @@ public final class ClientRequestDecoder {
         this.browseHandler = browseHandler;
         this.temporaryRequests = temporaryRequests;
         this.loadHandler = new ServerSessionTransferHandler(responses);
+        this.gatewayRequests = gatewayRequests;
         this.xaRequests = xaRequests;
         this.adminRequests = adminRequests;
     }
@@ -154,7 +157,8 @@ public final class ClientRequestDecoder {
                 // Receiving the heartbeat is all that matters.
             }
             default -> {
-                if (!xaRequests.handle(connection, header, buffer, offset)) {
+                if (!gatewayRequests.handle(connection, header, buffer, offset)
+                        && !xaRequests.handle(connection, header, buffer, offset)) {
                     adminRequests.handle(connection, header, buffer, offset);
                 }
             }

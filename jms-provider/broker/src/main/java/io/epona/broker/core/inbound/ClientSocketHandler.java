@@ -104,10 +104,14 @@ public final class ClientSocketHandler {
         this.statistics = statistics;
         this.authenticator = new HandshakeAuthenticator(
                 access, frames, socket, acceptor.connections(), this::runIfHalfOpen, this::onRejected);
-        this.timer = loop.schedule(
-                Protocol.HANDSHAKE_TIMEOUT_MS,
-                () -> fail(
-                        ErrorCode.HANDSHAKE_TIMEOUT, "no complete Hello: waitedMs=" + Protocol.HANDSHAKE_TIMEOUT_MS));
+        // A gateway has its own timeout, which also covers the handshake of its protocol.
+        this.timer = socket.isGateway()
+                ? () -> {}
+                : loop.schedule(
+                        Protocol.HANDSHAKE_TIMEOUT_MS,
+                        () -> fail(
+                                ErrorCode.HANDSHAKE_TIMEOUT,
+                                "no complete Hello: waitedMs=" + Protocol.HANDSHAKE_TIMEOUT_MS));
     }
 
     private void transitionTo(State next) {

@@ -39,6 +39,9 @@ public final class ConnectionAcceptor {
     private final ClientRequestDecoder requests;
     private final LargeSendReceiver largeSends;
     private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
+    /** Apart from the others, so that a flood at a gateway's port closes no handshake of a JMS client. */
+    private final Set<ClientSocketHandler> halfOpenOfGateways = new LinkedHashSet<>();
+
     private final DestinationCpuPrefetcher destinationCpuPrefetcher;
     private final long runId = new SecureRandom().nextLong();
 
@@ -99,16 +102,17 @@ public final class ConnectionAcceptor {
      * that idle sockets cannot lock clients out.
      */
     public ClientSocketHandler accept(ClientSocket socket) {
-        if (!hasRoom()) {
-            halfOpen.iterator()
+        Set<ClientSocketHandler> pending = socket.isGateway() ? halfOpenOfGateways : halfOpen;
+        if (!hasRoom(pending.size())) {
+            pending.iterator()
                     .next()
                     .fail(
                             ErrorCode.TOO_MANY_CONNECTIONS,
-                            "too many connections without a Hello: limit=" + halfOpen.size());
+                            "too many connections without a Hello: limit=" + pending.size());
         }
         ClientSocketHandler handler = new ClientSocketHandler(
                 this, socket, settings, access, loop, clock, frames, effects, sendDestinations, statistics);
-        halfOpen.add(handler);
+        pending.add(handler);
         return handler;
     }
 
@@ -116,13 +120,14 @@ public final class ConnectionAcceptor {
      * After a restart all clients return at once, and closing handshakes for newer ones would let none complete. So they
      * may use the free part of the heap budget, as their connections will.
      */
-    private boolean hasRoom() {
-        return halfOpen.size() < GUARANTEED_HANDSHAKES
-                || (halfOpen.size() + 1L) * ObjectSizeEstimates.CONNECTION <= heap.limit() - heap.used();
+    private boolean hasRoom(int pendingCount) {
+        return pendingCount < GUARANTEED_HANDSHAKES
+                || (pendingCount + 1L) * ObjectSizeEstimates.CONNECTION <= heap.limit() - heap.used();
     }
 
     /** Stops counting a socket as half-open, because its handshake completed or it closed. */
     void onHandshakeEnded(ClientSocketHandler handler) {
         halfOpen.remove(handler);
+        halfOpenOfGateways.remove(handler);
     }
 }

@@ -199,6 +199,11 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     @Override
+    public String gatewayProtocol() {
+        return link.gatewayClient() == null ? null : link.gatewayClient().protocol();
+    }
+
+    @Override
     public String remoteAddress() {
         return link.remoteAddress();
     }

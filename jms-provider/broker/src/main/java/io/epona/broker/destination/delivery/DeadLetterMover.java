@@ -70,6 +70,8 @@ public final class DeadLetterMover {
     /** Why a message is dead-lettered. */
     enum DeadLetterCause {
         MAX_DELIVERIES("maxDeliveries"),
+        /** A consumer has rejected the message. */
+        REJECTED("rejected"),
         EXPIRED("expired"),
         /** The destination has reached a limit. */
         LIMIT("limit");
@@ -113,7 +115,7 @@ public final class DeadLetterMover {
         return pendingBytes >= MAX_PENDING_BYTES;
     }
 
-    /** Dead-letters a message that has expired or reached its delivery limit. No consumer may still hold it. */
+    /** Dead-letters a message that has expired, was rejected or reached its delivery limit. No consumer may still hold it. */
     DeadLetterOutcome deadLetter(
             MessageQueue queue, QueueEntryChunk chunk, int index, DeadLetterCause cause, long nowMs) {
         String target = cause == DeadLetterCause.EXPIRED

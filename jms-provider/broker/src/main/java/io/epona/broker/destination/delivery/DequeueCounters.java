@@ -43,7 +43,7 @@ public final class DequeueCounters {
         return redelivered;
     }
 
-    /** Messages that reached the delivery limit. */
+    /** Messages that reached the delivery limit or were rejected. */
     public long deadLettered() {
         return deadLettered;
     }

@@ -60,7 +60,8 @@ public final class MessageDeadlineTimer {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else {
                 expiry.begin(nowMs);
-                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, expiry, redelivery::deadLetterDeferred);
+                QueueEntryDeadlines.onDeadline(
+                        queue, chunk, nowMs, expiry, redelivery::deadLetterDeferred, redelivery::deadLetterRejected);
                 expiry.end(queue);
             }
             chunk = left > 1 && !deadLetters.isSaturated() ? deadlines.pollDue(nowMs) : null;

@@ -1,5 +1,6 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.destination.delivery.DeadLetterMover.DeadLetterCause;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -19,7 +20,7 @@ import org.agrona.concurrent.EpochClock;
  * dead-letters them. Messages that are requeued together are journaled in batches.
  */
 public final class RedeliveryHandler implements QueueEntryVisitor {
-    /** Minimum redelivery delay for a message that cannot be dead-lettered for lack of room. */
+    /** Minimum redelivery delay for a message that cannot be dead-lettered. */
     private static final long RETRY_MS = 1_000;
 
     private final DeadLetterMover deadLetters;
@@ -56,6 +57,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         UNSEEN,
         /** They were delivered to the application. */
         DELIVERED,
+        /** The application has rejected them, so they are dead-lettered whatever their delivery count. */
+        REJECTED,
         /**
          * The client is gone, and the application may have received them. They count as delivered, but only the first
          * one is assumed to have been received, so only it can be dead-lettered or delayed.
@@ -81,7 +84,9 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         queue = newQueue;
         reason = newReason;
         policy = deadLetters.policy(queue);
-        mayDeadLetter = deadLetters.routes().limitsDeliveries(queue.fullName());
+        mayDeadLetter = reason == RequeueReason.REJECTED
+                ? deadLetters.routes().deadLettersFailures(queue.fullName())
+                : deadLetters.routes().limitsDeliveries(queue.fullName());
         isFirst = true;
         nowMs = clock.time();
         beginBatch();
@@ -107,7 +112,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             beginBatch();
         }
         batchCount++;
-        boolean isCertain = reason == RequeueReason.DELIVERED || reason == RequeueReason.LOST && isFirst;
+        boolean isCertain = reason == RequeueReason.LOST ? isFirst : reason != RequeueReason.UNSEEN;
         isFirst = false;
         if (isCertain || reason == RequeueReason.LOST && isFarFromLast(chunk.deliveryCount(index))) {
             chunk.countDelivery(index);
@@ -134,22 +139,33 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     /** Dead-letters a ready message that had to wait for its turn, unless the delivery limit was raised meanwhile. */
     void deadLetterDeferred(QueueEntryChunk chunk, int index) {
+        MessageQueue source = MessageQueue.of(chunk);
+        if (deadLetters.routes().limitsDeliveries(source.fullName())
+                && chunk.deliveryCount(index) >= deadLetters.policy(source).maxDeliveries()) {
+            deadLetterReady(chunk, index, DeadLetterCause.MAX_DELIVERIES);
+        }
+    }
+
+    /** Dead-letters a rejected message that had to wait for its turn, and is ready. */
+    void deadLetterRejected(QueueEntryChunk chunk, int index) {
+        if (deadLetters.routes().deadLettersFailures(MessageQueue.of(chunk).fullName())) {
+            deadLetterReady(chunk, index, DeadLetterCause.REJECTED);
+        }
+    }
+
+    private void deadLetterReady(QueueEntryChunk chunk, int index, DeadLetterCause cause) {
         queue = MessageQueue.of(chunk);
         nowMs = clock.time();
-        if (deadLetters.routes().limitsDeliveries(queue.fullName())
-                && chunk.deliveryCount(index) >= deadLetters.policy(queue).maxDeliveries()) {
-            dropped.clear();
-            long dueMs = deadLetter(chunk, index, 0);
-            removal.record(queue, dropped, true);
-            if (dueMs != 0) {
-                queue.delay(chunk, index, dueMs);
-            }
+        dropped.clear();
+        long dueMs = deadLetter(chunk, index, cause, 0);
+        removal.record(queue, dropped, true);
+        if (dueMs != 0) {
+            queue.delay(chunk, index, dueMs);
         }
     }
 
     /** @return the due time of a message that stays, or 0 if it has left the queue */
-    private long deadLetter(QueueEntryChunk chunk, int index, long delayMs) {
-        DeadLetterMover.DeadLetterCause cause = DeadLetterMover.DeadLetterCause.MAX_DELIVERIES;
+    private long deadLetter(QueueEntryChunk chunk, int index, DeadLetterCause cause, long delayMs) {
         return switch (deadLetters.deadLetter(queue, chunk, index, cause, nowMs)) {
             case MOVED -> 0;
             case TO_BE_DROPPED -> {
@@ -157,7 +173,10 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
                 yield 0;
             }
             case TO_BE_KEPT -> nowMs + Math.max(delayMs, RETRY_MS);
-            case TO_BE_DEFERRED -> QueueEntryDeadlines.DEAD_LETTER_DUE_MS;
+            case TO_BE_DEFERRED ->
+                cause == DeadLetterCause.REJECTED
+                        ? QueueEntryDeadlines.REJECTED_DUE_MS
+                        : QueueEntryDeadlines.DEAD_LETTER_DUE_MS;
         };
     }
 
@@ -165,8 +184,13 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         int count = chunk.deliveryCount(index);
         long delayMs = isCertain && policy.redeliveryDelayMs() > 0 ? delayMs(chunk.number(index), count) : 0;
         long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
-        if (isCertain && mayDeadLetter && count >= policy.maxDeliveries()) {
-            dueMs = deadLetter(chunk, index, delayMs);
+        boolean isRejected = reason == RequeueReason.REJECTED;
+        if (isRejected && !mayDeadLetter) {
+            // Without a delay, a consumer that rejects everything in a dead-letter queue would spin.
+            dueMs = nowMs + Math.max(delayMs, RETRY_MS);
+        } else if (isRejected || isCertain && mayDeadLetter && count >= policy.maxDeliveries()) {
+            dueMs = deadLetter(
+                    chunk, index, isRejected ? DeadLetterCause.REJECTED : DeadLetterCause.MAX_DELIVERIES, delayMs);
             if (dueMs == 0) {
                 return;
             }

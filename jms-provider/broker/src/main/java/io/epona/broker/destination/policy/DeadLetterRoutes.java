@@ -42,10 +42,13 @@ public final class DeadLetterRoutes {
 
     /** Whether {@code maxDeliveries} applies to a queue or subscription. */
     public boolean limitsDeliveries(QueueName source) {
+        return policies.policy(source).maxDeliveries() != 0 && deadLettersFailures(source);
+    }
+
+    /** Whether messages that consumers fail to process may leave a queue or subscription. A dead-letter queue keeps them. */
+    public boolean deadLettersFailures(QueueName source) {
         String name = source.destination();
-        if (policies.policy(source).maxDeliveries() == 0) {
-            return false;
-        } else if (source.isTopic()) {
+        if (source.isTopic()) {
             return true;
         } else if (deadLetterQueue(source).equals(name)) {
             return false;

@@ -10,7 +10,15 @@ public final class QueueEntryDeadlines {
      */
     public static final long DEAD_LETTER_DUE_MS = 1;
 
+    /** The same for a message that a consumer has rejected. Imports use 2 for a due time in the past. */
+    public static final long REJECTED_DUE_MS = 3;
+
     private QueueEntryDeadlines() {}
+
+    /** Whether a due time stands for a message that waits for its turn to be dead-lettered. */
+    public static boolean isDeadLetterDue(long dueMs) {
+        return dueMs == DEAD_LETTER_DUE_MS || dueMs == REJECTED_DUE_MS;
+    }
 
     /** Whether a message is waiting for redelivery and does not expire before then. */
     static boolean isAwaitingRedelivery(QueueEntryChunk chunk, int index) {
@@ -20,7 +28,7 @@ public final class QueueEntryDeadlines {
     }
 
     static boolean isAwaitingDeadLetter(QueueEntryChunk chunk, int index) {
-        return chunk.dueMs(index) == DEAD_LETTER_DUE_MS && chunk.deliveryCount(index) > 0;
+        return isDeadLetterDue(chunk.dueMs(index)) && chunk.deliveryCount(index) > 0;
     }
 
     /** Ensures that a chunk is scheduled no later than the earliest deadline of its entries. */
@@ -40,25 +48,28 @@ public final class QueueEntryDeadlines {
      *
      * @param onExpired receives the expired messages, and must remove or delay them
      * @param onDeadLetter receives the messages that awaited dead-lettering, even if they have expired meanwhile
+     * @param onRejected receives those of them that a consumer has rejected, instead
      */
     public static void onDeadline(
             MessageQueue queue,
             QueueEntryChunk chunk,
             long nowMs,
             QueueEntryVisitor onExpired,
-            QueueEntryVisitor onDeadLetter) {
+            QueueEntryVisitor onDeadLetter,
+            QueueEntryVisitor onRejected) {
         for (int i = 0; i < chunk.size(); i++) {
             if (chunk.deadlineMs(i) > nowMs) {
                 continue;
             }
             boolean isDeadLetter = isAwaitingDeadLetter(chunk, i);
+            boolean isRejected = chunk.dueMs(i) == REJECTED_DUE_MS;
             // A message that expires before it is due keeps its due time, also in the expiry queue.
             if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
                 queue.delayedCount--;
                 queue.makeReady(chunk, i);
             }
             if (isDeadLetter) {
-                onDeadLetter.onEntry(chunk, i);
+                (isRejected ? onRejected : onDeadLetter).onEntry(chunk, i);
             } else if (chunk.isExpired(i, nowMs)) {
                 onExpired.onEntry(chunk, i);
             }

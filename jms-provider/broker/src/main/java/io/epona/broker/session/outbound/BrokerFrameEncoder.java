@@ -17,6 +17,8 @@ import io.epona.protocol.wire.BrowseAnsweredEncoder;
 import io.epona.protocol.wire.BrowsedEncoder;
 import io.epona.protocol.wire.ChallengeEncoder;
 import io.epona.protocol.wire.ConsumerOpenedEncoder;
+import io.epona.protocol.wire.DestinationCheckedEncoder;
+import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.HeldRefusedEncoder;
@@ -150,6 +152,16 @@ public final class BrokerFrameEncoder {
 
     public void done(ClientSocket socket, long request) {
         respond(socket, request, 0, "");
+    }
+
+    public void destinationChecked(ClientSocket socket, long request, boolean isQueue) {
+        int length = HEADER + DestinationCheckedEncoder.BLOCK_LENGTH;
+        MutableDirectBuffer buffer = socket.begin(length);
+        new DestinationCheckedEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
+                .request(request)
+                .destinationKind(isQueue ? DestinationKind.QUEUE : DestinationKind.TOPIC);
+        socket.end(length);
     }
 
     public void rejected(ClientSocket socket, long request, ErrorCode code, String reason) {

@@ -112,6 +112,16 @@ public interface ClientSocket {
         return false;
     }
 
+    /** The protocol of the gateway that serves the client; null for a client of Epona's own protocol. */
+    default String gatewayProtocol() {
+        return null;
+    }
+
+    /** Whether a gateway serves the client, whose connection then cannot resume. */
+    default boolean isGateway() {
+        return gatewayProtocol() != null;
+    }
+
     /** The client's address, for logs. */
     String remoteAddress();
 }

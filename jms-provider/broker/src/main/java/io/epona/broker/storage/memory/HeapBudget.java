@@ -33,6 +33,7 @@ public final class HeapBudget {
     private Census census = tally -> {};
     private long counted;
     private long clientBytes;
+    private long gatewayBytes;
     private long charged;
     /** Negative before the first census: recovery charges nothing. */
     private long censusThreshold = -1;
@@ -50,6 +51,8 @@ public final class HeapBudget {
         DRAINING(2, 0),
         /** Connections, sessions, consumers, temporary destinations and XA branches. */
         CLIENT(4, 2),
+        /** The same objects when they belong to a gateway's client. They take at most half of the budget. */
+        GATEWAY(2, 1),
         /** The same objects when they belong to an administrator. */
         ADMINISTRATOR(5, 3);
 
@@ -74,6 +77,7 @@ public final class HeapBudget {
     public static final class Tally {
         private long bytes;
         private long clientBytes;
+        private long gatewayBytes;
         private long groupBytes;
         private long objectCount;
 
@@ -87,6 +91,12 @@ public final class HeapBudget {
         public void addClient(long objectBytes) {
             add(objectBytes);
             clientBytes += objectBytes;
+        }
+
+        /** Counts an object that belongs to a gateway's client. */
+        public void addGateway(long objectBytes) {
+            add(objectBytes);
+            gatewayBytes += objectBytes;
         }
 
         /** Notes the state of a queue's message groups. It is not counted here, but as part of the deliveries. */
@@ -124,7 +134,11 @@ public final class HeapBudget {
         boolean isFitting = hasRoomFor(use, bytes);
         if (isFitting) {
             charged += bytes;
-            clientBytes += use.guaranteedSixteenths == 0 ? 0 : bytes;
+            if (use == Use.GATEWAY) {
+                gatewayBytes += bytes;
+            } else if (use.guaranteedSixteenths != 0) {
+                clientBytes += bytes;
+            }
         }
         return isFitting;
     }
@@ -154,8 +168,12 @@ public final class HeapBudget {
             return !isExhausted && estimate() + bytes <= limit;
         }
         long sixteenth = limit / SIXTEENTHS;
+        long ownBytes = bytes + (use == Use.GATEWAY ? gatewayBytes : clientBytes);
+        if (use == Use.GATEWAY && ownBytes > limit / 2) {
+            return false;
+        }
         return estimate() + bytes <= limit + sixteenth * use.reserveSixteenths
-                || clientBytes + bytes < sixteenth * use.guaranteedSixteenths;
+                || ownBytes < sixteenth * use.guaranteedSixteenths;
     }
 
     /** Counts a rejection and returns the exception that describes it. */
@@ -209,6 +227,7 @@ public final class HeapBudget {
         census.count(tally);
         counted = tally.bytes;
         clientBytes = tally.clientBytes;
+        gatewayBytes = tally.gatewayBytes;
         charged = 0;
         censusThreshold = Math.max((limit - estimate()) / HEADROOM_PARTS, limit / MIN_CENSUS_PARTS);
         censusMs = clock.time();

@@ -164,7 +164,7 @@ class GroupModelTest {
                         places.computeIfPresent(chunk.number(i), (n, place) -> place.now(QueueEntryState.READY, null));
                     }
                 }
-                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires, nothingExpires);
+                QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires, nothingExpires, nothingExpires);
             }
             QueueDispatchTurn turn = new QueueDispatchTurn();
             int left = 10_000;

@@ -105,7 +105,7 @@ class GroupedQueueTest {
 
     private void dispatch(long nowMs) {
         for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, queue::remove, queue::remove);
+            QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, queue::remove, queue::remove, queue::remove);
         }
         QueueDispatchTurn turn = new QueueDispatchTurn();
         int left = 100_000;

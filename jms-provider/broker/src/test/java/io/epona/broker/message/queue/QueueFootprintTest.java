@@ -221,7 +221,7 @@ class QueueFootprintTest {
 
     private void releaseDue() {
         for (QueueEntryChunk chunk = deadlines.pollDue(DUE_MS); chunk != null; chunk = deadlines.pollDue(DUE_MS)) {
-            QueueEntryDeadlines.onDeadline(queue, chunk, DUE_MS, queue::remove, queue::remove);
+            QueueEntryDeadlines.onDeadline(queue, chunk, DUE_MS, queue::remove, queue::remove, queue::remove);
         }
     }
 

@@ -51,7 +51,8 @@ class TimedQueueTest {
 
     private void advanceTo(long nowMs) {
         for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
-            QueueEntryDeadlines.onDeadline(MessageQueue.of(chunk), chunk, nowMs, this::expire, this::expire);
+            QueueEntryDeadlines.onDeadline(
+                    MessageQueue.of(chunk), chunk, nowMs, this::expire, this::expire, this::expire);
         }
     }
 
@@ -202,6 +203,7 @@ class TimedQueueTest {
                 chunk,
                 100,
                 (entry, index) -> QueueEntryDeadlines.keepExpired(queue, entry, index, 300),
+                queue::remove,
                 queue::remove);
 
         assertEquals(300, deadlines.nextMs());
